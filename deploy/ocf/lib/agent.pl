@@ -17,6 +17,8 @@ our ($OCF_SUCCESS, $OCF_ERR_GENERIC, $OCF_ERR_ARGS, $OCF_ERR_UNIMPLEMENTED) = (0
 our ($OCF_ERR_PERM, $OCF_ERR_INSTALLED, $OCF_ERR_CONFIGURED, $OCF_NOT_RUNNING) = (4, 5, 6, 7);
 # Specific to Quorate: a stop has failed, and the resource is blocked instead of its node fenced.
 our $OCF_STOP_BLOCKED = 201;
+# Specific to Quorate: a start has changed nothing, because it was not granted the disk it found.
+our $OCF_OTHER_DISK = 203;
 
 my $WNOHANG = 1;
 my $OUTPUT_MAX = 65_536;

@@ -13,7 +13,7 @@ BEGIN {
     my $folder = __FILE__ =~ s{[^/]*\z}{}r;
     require "$folder$_.pl"
         for qw(agent mounts mount-record mount-owner mount-covers mount-users),
-        qw(disk-holders disk-paths foreign-directories other-agents);
+        qw(disk-holders disk-identity disk-paths foreign-directories other-agents);
 }
 
 # File systems that several nodes may mount at once.
@@ -118,6 +118,15 @@ sub parameters {
                 . 'when each node has a disk of its own.',
         },
         {
+            name => 'uuid_is_shared',
+            type => 'boolean',
+            default => 'false',
+            short => 'the disk is a copy of another one',
+            long => 'The cluster lets one resource at a time mount a file system, which it '
+                . 'recognizes by its UUID. Set this for a copy or snapshot that has the UUID of '
+                . 'its original. Two devices with the same WWID still count as one.',
+        },
+        {
             name => 'force_unmount',
             type => 'string',
             default => 'true',
@@ -197,12 +206,15 @@ sub start {
         if defined $below;
 
     my $device = find_device();
-    if (is_disk($device)) {
-        prepare_disk($device);
-        check_disk($device) if needs_fsck();
-    }
+    my $is_disk = is_disk($device);
+    prepare_disk($device) if $is_disk;
+    my $report = require_grant($device, $is_disk);
+    check_disk($device) if $is_disk && needs_fsck();
     mount_device($device, $directory);
-    record_mount($_) for mounted_at($directory);
+    for my $mount (mounted_at($directory)) {
+        record_mount($mount);
+        keep_report($mount, $report) if $report ne '';
+    }
     return $OCF_SUCCESS;
 }
 
@@ -215,6 +227,7 @@ sub adopt {
     finish($OCF_ERR_GENERIC, "$found instead of $device: unmount it") if $owner eq 'foreign';
     finish($OCF_ERR_GENERIC, "$found, which cannot be identified as $device") if $owner ne 'ours';
     record_mount($mount);
+    report_mount($mount);
     return examine($mount);
 }
 
@@ -299,6 +312,7 @@ sub status {
     if (my ($mount) = reverse own_mounts($directory)) {
         # The mount may have been made by hand, or by an older version.
         record_mount($mount) if is_recorded($mount) || owner_of($mount) eq 'ours';
+        report_mount($mount);
         refuse_other_subvolume($mount);
         my ($cover) = grep { $_->{parent} == $mount->{id} } mounted_at($directory);
         finish($OCF_ERR_GENERIC, "$cover->{source} is mounted over $mount->{source} on $directory")

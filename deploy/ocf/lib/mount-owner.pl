@@ -75,12 +75,16 @@ sub has_other_type {
 sub is_other_subvolume {
     my ($mount) = @_;
     return 0 if !defined $mount->{subvolume} || is_bind_mount() || is_recorded($mount);
-    my %option = parameter('options') =~ /(?:^|,)\s*(subvol|subvolid)="?([^,"]*)/g;
+    my %option = subvolume_options();
     return "/$option{subvol}/" =~ s{/(?:\.?/)+}{/}gr ne subtree($mount, '')
         if length $option{subvol};
     my $id = $option{subvolid}
         // look_up(sub { become(qw(btrfs subvolume get-default), $mount->{directory}) }) // '';
     return $id =~ /^(?:ID )?(\d+)/ && ($1 || $BTRFS_TOP_LEVEL) != $mount->{subvolume};
+}
+
+sub subvolume_options {
+    return parameter('options') =~ /(?:^|,)\s*(subvol|subvolid)="?([^,"]*)/g;
 }
 
 # Returns undef if one of the two disks is absent or cannot be read.

@@ -27,6 +27,8 @@ export interface RunOutcome {
   readonly rc: number;
   readonly exitReason: string;
   readonly reload?: ReloadSupport;
+  /** The agent's report of its file system. */
+  readonly disk?: string;
 }
 
 export type ExecutorInput =

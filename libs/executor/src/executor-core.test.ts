@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { DISK_META, NO_DISK } from "./disk-grants.ts";
 import type { ExecutorEffect, ExecutorInput, StoredRecord } from "./effect.ts";
 import { createExecutorCore } from "./executor-core.ts";
 import type { ExecutorCore } from "./executor-core.ts";
@@ -13,7 +14,8 @@ import type { ExecutorRequest, Operation } from "./types.ts";
  * - SEQ:task:resource[:interval[:timeout[:start-delay]]]
  * - SEQ:cancel:resource:interval, SEQ:forget:resource, local:task:resource
  * - restart-N:task:resource (a step of restart number N), repeat, isolated (the first boot)
- * - ID=RC (the agent exits), ID=timeout, ID=lingers, ID=gone, ID=withheld
+ * - ID=RC (the agent exits), ID=RC/DISK (with a report),
+ *   ID=timeout, ID=lingers, ID=gone, ID=withheld
  *
  * Effects: `spawn`, `kill` and `reap` with the call id, `ok(SEQ)`, `no(reason)`, `report(N:
  * results)`, and `*` for a persist.
@@ -109,10 +111,11 @@ class Node {
         outcome: { status: "timeout", rc: 1, exitReason: "" },
         lingering: end === "lingers",
       };
+    const [rc, disk] = end.split("/");
     return {
       kind: "ended",
       callId,
-      outcome: { status: "done", rc: Number(end), exitReason: "" },
+      outcome: { status: "done", rc: Number(rc), exitReason: "", ...(disk && { disk }) },
       lingering: false,
     };
   }
@@ -129,7 +132,10 @@ class Node {
       timeoutMs: Number(timeout ?? 20_000),
       targetRc: 0,
       parameters: {},
-      meta: delay === undefined ? {} : { start_delay: delay },
+      meta: {
+        ...(delay !== undefined && { start_delay: delay }),
+        ...(resource === "fs" && { [DISK_META]: NO_DISK }),
+      },
     };
     if (number === "local") return this.#request({ kind: "executeLocal", operation });
     if (number!.startsWith("restart-")) return this.#request({ kind: "restartLocal", operation });
@@ -870,4 +876,37 @@ test("gives a new failure time to a recurring operation that is resubmitted and 
   expect(changedAt("2.1"), "a continuing failure keeps its time").toBe(first);
   node.play("at(60000) 3=7 quorum+ 1:monitor:a:1000 4=7");
   expect(changedAt("2.2")).toBeGreaterThan(first);
+});
+
+describe("disks", () => {
+  test.each([
+    {
+      name: "a start that finds another disk is cancelled, and leaves no history",
+      before: "1:start:fs",
+      script: "1=203/x ack(1) claim(2.2)",
+      want: /report\(1: 1=cancelled\).*claimed\(\)/,
+    },
+    {
+      name: "without a report, its exit code is a failure",
+      before: "1:start:fs",
+      script: "1=203",
+      want: /report\(1: 1=203\)/,
+    },
+    {
+      name: "the stop before such a restart without quorum is reported",
+      before: "1:start:fs 1=0/x ack(1) quorum- restart-1:stop:fs 2=0 restart-1:start:fs",
+      script: "3=203/y",
+      want: /report\(3: 2=0 3=cancelled\)/,
+    },
+    {
+      name: "a monitor reports the first disk that it shows, once",
+      before: "1:monitor:fs:1000 1=0 ack(1) at(1000)",
+      script: "2=0/x ack(2) at(2000) 3=0/x",
+      want: /report\(2: 2=0\).*spawn3$/,
+    },
+  ])("$name", ({ before, script, want }) => {
+    const node = new Node();
+    node.play(`${READY} ${before}`);
+    expect(node.play(script)).toMatch(want);
+  });
 });

@@ -13,6 +13,7 @@ import { OCF_EXIT } from "@quorate/ocf";
 import { isActivation, tiedActivation, withoutTies } from "./activations.ts";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
 import { DefinitionTracker } from "./definition-tracker.ts";
+import { hasFoundOtherDisk } from "./disk-grants.ts";
 import { EarlyRecoveries, type NextStep } from "./early-recoveries.ts";
 import { isDefinite, isFailure } from "./failure.ts";
 import { FlightRecords } from "./flight-records.ts";
@@ -588,6 +589,7 @@ class Core implements ExecutorCore {
   ): void {
     const run = this.#queues.run(callId);
     if (run === null) return;
+    if (hasFoundOtherDisk(run.operation, outcome)) run.cancelled = true;
     const step = this.#definitions.afterAgent(run, outcome);
     if ("call" in step) return this.#spawnAgain(run, step.call, time);
     const next = this.#recoveries.afterAgent(run, step.outcome, lingering, time.nowMs);
@@ -627,6 +629,8 @@ class Core implements ExecutorCore {
     if (run.repeat) return this.#repeated(run, result, time);
     this.#store(run, result);
     if (isRecheck(run.operation)) this.#cancelOutdatedMonitors(result, time);
+    const forgone = this.#permits.forgoneStop(result);
+    if (forgone !== null) this.#reports.add(forgone);
     if (!this.#permits.withholds(result)) this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
     if (run.operation.intervalMs === 0) return;
@@ -672,7 +676,10 @@ class Core implements ExecutorCore {
     this.#recurring.reschedule(run.operation, this.#nextRunMs(result, time));
     if (!wanted || run.cancelled) return;
     const last = this.#history.last(run.operation);
-    if (last !== null && last.rc === result.rc && last.status === result.status) {
+    // After an upgrade, a monitor is the first operation to report the disk
+    const hasNewDisk =
+      result.disk !== undefined && result.disk !== last?.disk && !isFailure(result);
+    if (last !== null && last.rc === result.rc && last.status === result.status && !hasNewDisk) {
       // This run's call id is not on disk, so later results may have lower ones after a crash
       this.#effects.push({ kind: "result", result: { ...result, callId: last.callId } });
       return;
@@ -699,6 +706,9 @@ class Core implements ExecutorCore {
     const hasFailed = isFailure({ operation: run.operation, status, rc });
     const cause = hasFailed ? this.#watches.causeOf(run.operation) : null;
     const reasons = [cause ?? "", outcome.exitReason].filter((reason) => reason !== "");
+    const { disk } = outcome;
+    const showsDisk =
+      disk !== undefined && (!run.cancelled || hasFoundOtherDisk(run.operation, outcome));
     return {
       operation: this.#definitions.reported(run),
       callId: run.callId,
@@ -710,6 +720,7 @@ class Core implements ExecutorCore {
       execMs: Math.max(0, Math.round(time.nowMs - run.startedNowMs)),
       queueMs: run.queueMs,
       ...(outcome.reload === undefined ? {} : { reload: outcome.reload }),
+      ...(showsDisk && { disk }),
     };
   }
 

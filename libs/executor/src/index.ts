@@ -25,6 +25,7 @@ export { hasDelayedFirstRun, startDelayMs } from "./start-delay.ts";
 export { recordedAuthority } from "./store-records.ts";
 export type {
   AgentName,
+  Definition,
   ExecutorReply,
   ExecutorReport,
   ExecutorRequest,
@@ -49,3 +50,11 @@ export {
   isRecheck,
 } from "./marks.ts";
 export type { Blocking } from "./marks.ts";
+export {
+  DISK_META,
+  NO_DISK,
+  grantedDisk,
+  hasFoundOtherDisk,
+  isDiskRequest,
+} from "./disk-grants.ts";
+export { isSameDefinition } from "./held-definitions.ts";

@@ -66,6 +66,14 @@ export class RestartPermits {
     return task === "stop" && isSuccess && this.#stops.get(resource) === transitionKey;
   }
 
+  /** Returns the withheld stop before a start that has done nothing, and has used up its permit. */
+  forgoneStop({ operation, status }: OperationResult): OperationResult | null {
+    if (operation.task !== "start" || status !== "cancelled" || !isRestartStep(operation))
+      return null;
+    const newest = this.#history.newest(operation.resource);
+    return newest?.operation.task === "stop" ? newest : null;
+  }
+
   /** Ends all permits. Returns the records to persist, and the stops to report after that. */
   revoke(): { readonly records: StoredRecord[]; readonly stops: OperationResult[] } {
     const resources = [...this.#stops.keys()];

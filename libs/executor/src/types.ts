@@ -58,6 +58,11 @@ export interface OperationResult {
   readonly queueMs: number;
   /** Set if the operation left the resource active, and its agent can reload. */
   readonly reload?: ReloadSupport;
+  /**
+   * The agent's report of the file system that it has mounted, or has begun to mount. A cancelled
+   * start has only found it, and asks for its grant (disk-grants.ts).
+   */
+  readonly disk?: string;
 }
 
 /** The requests that only the node's own policy-engine may send. */

@@ -25,6 +25,8 @@ export const OCF_EXIT = {
   stopBlocked: 201,
   /** A probe has failed on a node where the resource was not expected. `on-fail` does not apply. */
   possiblyRunning: 202,
+  /** A start has changed nothing, because it was not granted the disk that it found. */
+  otherDisk: 203,
 } as const;
 
 /** The name of each exit code in status output. */
@@ -44,6 +46,7 @@ const NAMES: ReadonlyMap<number, string> = new Map([
   [OCF_EXIT.neverRun, "agent not run"],
   [OCF_EXIT.stopBlocked, "blocked"],
   [OCF_EXIT.possiblyRunning, "may be running"],
+  [OCF_EXIT.otherDisk, "disk not granted"],
 ]);
 
 export function ocfExitName(rc: number): string {

@@ -92,6 +92,7 @@ export function operationResultToProto(result: OperationResult): OperationResult
     execMs: milliseconds(result.execMs, inResult("exec_ms")),
     queueMs: milliseconds(result.queueMs, inResult("queue_ms")),
     reload: result.reload === undefined ? null : reloadOf(result.reload),
+    disk: result.disk ?? null,
   };
 }
 
@@ -100,6 +101,7 @@ export function operationResultFromProto(
 ): OperationResult {
   const given = present(proto, inResult(""));
   const reload = given.reload ?? null;
+  const disk = given.disk ?? null;
   return {
     operation: operationFromProto(given.operation),
     callId: given.callId,
@@ -111,6 +113,7 @@ export function operationResultFromProto(
     execMs: given.execMs,
     queueMs: given.queueMs,
     ...(reload === null ? {} : { reload: reloadOf(reload) }),
+    ...(disk === null ? {} : { disk }),
   };
 }
 

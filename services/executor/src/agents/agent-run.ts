@@ -6,7 +6,7 @@ import {
   isDefinite,
   isFailure,
 } from "@quorate/executor";
-import { OCF_EXIT, exitReason, agentErrorText } from "@quorate/ocf";
+import { OCF_EXIT, diskReportIn, exitReason, agentErrorText, usesDisk } from "@quorate/ocf";
 import { type RunResult, type RunningProcess, groupAlive } from "@quorate/runtime";
 import { hangReport, hangSummary } from "./describe-hang.ts";
 import { type Missing, whatIsMissing } from "./missing-agent.ts";
@@ -100,6 +100,8 @@ export function processRun(
   const readable = (stderr: string): string => readableStderr(stderr, operation.parameters);
   const outcome = (result: RunResult): RunOutcome => {
     const said = outcomeOf(result, operation, code);
+    const disk = usesDisk(operation.agent) ? diskReportIn(result.stdout) : null;
+    if (disk !== null) return { ...said, disk };
     const noAgent = result.spawnError !== null && said.status === "done";
     return noAgent && operation.task === "stop" ? stopWithoutAgent(request, said.exitReason) : said;
   };

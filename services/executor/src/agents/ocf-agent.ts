@@ -3,7 +3,13 @@
  */
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { type AgentHost, agentCandidates, operationEnvironment } from "@quorate/ocf";
+import {
+  type AgentHost,
+  DISK_REPORT_VARIABLE,
+  agentCandidates,
+  operationEnvironment,
+  usesDisk,
+} from "@quorate/ocf";
 import {
   type ProcessStarter,
   type RunResult,
@@ -73,6 +79,7 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
       ...tools(),
       ...helpers.environment(command),
       ...runMarker(request),
+      ...(usesDisk(operation.agent) && { [DISK_REPORT_VARIABLE]: "1" }),
     };
     const { task, timeoutMs } = operation;
     const run = {

@@ -9,6 +9,7 @@ import {
   OperationLog,
   type OperationQuery,
   type OperationRecord,
+  hasFoundOtherDisk,
   isFailure,
 } from "@quorate/executor";
 import { type Clock, type Logger, writeDurable } from "@quorate/runtime";
@@ -56,7 +57,7 @@ export async function openOperationRecorder(options: RecorderOptions): Promise<O
   ): void {
     const { resource, task, intervalMs } = operation;
     const { outcome, stdout = "", stderr = "", hang: evidence = [] } = ended;
-    const failed = isFailure({ operation, ...outcome });
+    const failed = isFailure({ operation, ...outcome }) && !hasFoundOtherDisk(operation, outcome);
     const output = { stdout: masked(stdout), stderr: masked(stderr), evidence };
     const record: OperationRecord = {
       node,

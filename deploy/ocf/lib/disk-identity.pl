@@ -1,0 +1,150 @@
+# Identifies the file system on a disk, so that the cluster can allow one holder for each. Part of
+# file-system.pl. Licence: Apache-2.0.
+#
+# A report is one line on stdout; libs/ocf/src/disk-use.ts reads it. A start mounts only the file
+# system whose report it was granted. Another cluster manager neither asks for reports nor grants.
+use strict;
+
+our $OCF_OTHER_DISK;
+
+my $LOOKUP_MS = 2_000;
+# util-linux: blkid(8).
+my $BLKID_AMBIGUOUS = 8;
+my ($UUID_LENGTH_MAX, $VALUE_LENGTH_MAX) = (128, 256);
+my %IS_CLUSTERED = map { $_ => 1 } qw(gfs2 ocfs2);
+# File systems that neither a mount nor fsck can change.
+my %IS_IMMUTABLE = map { $_ => 1 } qw(cramfs erofs iso9660 romfs squashfs);
+# File systems that a read-only mount does not change. ext3 and ext4 are not among them even with
+# noload, because they still delete the files that were open at the last unmount.
+my %HAS_PASSIVE_READER = map { $_ => 1 } qw(exfat ext2 udf vfat);
+
+# Exits without a change unless the start was granted the file system on the device. Returns its
+# report, or ''. $is_prepared is true if the device's cached blocks have been dropped.
+sub require_grant {
+    my ($device, $is_prepared) = @_;
+    return '' if !$ENV{QUORATE_REPORT_DISK};
+    unlink report_file();
+    return '' if !$is_prepared && !may_have_signature($device);
+    my $run = sub { in_time("device $device", @_) };
+    $run->('blockdev', '--flushbufs', $device) if !$is_prepared;
+    my $report = describe_disk($device, $run, wants_read_only());
+    return '' if $report eq '';
+    print_report($report);
+    my $granted = manager_says('quorate_disk');
+    return $report if $granted eq '' || $granted eq $report;
+    finish($OCF_OTHER_DISK, "the cluster has yet to allow the file system on $device");
+}
+
+# True for an image, or for a device under a type that need not have one, such as a Lustre target.
+sub may_have_signature {
+    my ($device) = @_;
+    return 0 if is_bind_mount() || has_option('offset');
+    return $device =~ m{^/dev/} || ($device =~ m{^/} && has_option('loop'));
+}
+
+# Reports the file system of a mount. A recurring monitor repeats the last report, since it must not
+# wait for the disk. An action does not fail for lack of a report.
+sub report_mount {
+    my ($mount) = @_;
+    return if !$ENV{QUORATE_REPORT_DISK} || !holds_disk($mount);
+    my $key = report_key($mount);
+    my ($report) = (read_file(report_file()) // '') =~ /^\Q$key\E(.*)/s;
+    if (!defined $report || !manager_says('interval')) {
+        my $run = sub { run_program(least(left_ms(), $LOOKUP_MS), @_) };
+        my $is_read_only = wants_read_only() && is_read_only($mount);
+        $report = describe_disk($mount->{source}, $run, $is_read_only) || $report // '';
+        keep_report($mount, $report);
+    }
+    print_report($report) if $report ne '';
+}
+
+sub keep_report {
+    my ($mount, $report) = @_;
+    write_state(report_file(), report_key($mount) . $report);
+}
+
+sub report_key {
+    my ($mount) = @_;
+    return join("\0", record_of($mount), superblock_of($mount) // '', is_read_only($mount), '');
+}
+
+sub report_file {
+    return record_file() =~ s/mount\z/disk/r;
+}
+
+sub is_read_only {
+    my ($mount) = @_;
+    return $mount->{fs_options} =~ /^ro\b/ ? 1 : 0;
+}
+
+# Unbuffered, because a child process would print the buffer again, and a timeout would lose it.
+sub print_report {
+    my ($report) = @_;
+    syswrite STDOUT, "quorate-disk: $report\n";
+}
+
+# Returns the report for a device, or '' if it has no UUID or needs no holder. $run runs a program.
+sub describe_disk {
+    my ($device, $run, $is_read_only) = @_;
+    my ($uuid, $type) = read_signature($device, $run);
+    return '' if $uuid eq '' || $IS_IMMUTABLE{$type};
+    # fsck.btrfs does nothing.
+    my $is_checked = needs_fsck() && !has_option('loop')
+        && !($type eq 'btrfs' && parameter('fstype') =~ /^(?:btrfs)?\z/);
+    my $is_passive = $HAS_PASSIVE_READER{$type} || ($type eq 'xfs' && has_option('norecovery'));
+    return '' if $is_read_only && $is_passive && !$is_checked;
+    my @fields = (
+        [wwid => wwid_of($device)],
+        [subvolume => $type eq 'btrfs' && !$is_checked ? subvolume_name() : ''],
+        [clustered => $IS_CLUSTERED{$type} && !$is_checked ? 'yes' : ''],
+        [copies => is_true(parameter('uuid_is_shared')) ? 'yes' : ''],
+        ['per-node' => is_true(parameter('force_clones')) ? 'yes' : ''],
+    );
+    return join(' ', 'uuid=' . as_word($uuid, $UUID_LENGTH_MAX),
+        map { "$_->[0]=" . as_word($_->[1], $VALUE_LENGTH_MAX) } grep { $_->[1] ne '' } @fields);
+}
+
+# Returns the UUID and the type that are on the disk. Each is '' if it is unknown.
+sub read_signature {
+    my ($device, $run) = @_;
+    my @words = qw(blkid -p -o export -s UUID -s TYPE);
+    my ($code, $text) = $run->(@words, qw(-u filesystem --), $device);
+    # The remains of an earlier file system do not keep mount from using the configured type.
+    ($code, $text) = $run->(@words, '-n', parameter('fstype'), '--', $device)
+        if ($code // 0) == $BLKID_AMBIGUOUS && parameter('fstype') ne '';
+    my %tag = ($code // 1) == 0 ? $text =~ /^(UUID|TYPE)=(.*)$/mg : ();
+    return map { $tag{$_} // '' } qw(UUID TYPE);
+}
+
+sub wants_read_only {
+    my ($last) = reverse parameter('options') =~ /(?:^|,)\s*(r[ow])\s*(?=,|\z)/g;
+    return ($last // '') eq 'ro';
+}
+
+sub subvolume_name {
+    my %option = subvolume_options();
+    return "/$option{subvol}" =~ tr{/}{}sr =~ s{(?<=.)/\z}{}r if length $option{subvol};
+    return $option{subvolid} // 'default';
+}
+
+# Returns the WWID of a LUN, with the number of the partition, or ''. Only the forms that are
+# unique worldwide count: the virtual disks of different machines often share a serial number.
+sub wwid_of {
+    my ($device) = @_;
+    my $folder = block_device({ source => $device, device => 'unknown' });
+    my ($partition) = (read_file("$folder/partition") // '') =~ /(\d+)/;
+    $folder .= '/..' if defined $partition;
+    my ($name) = grep { defined } map { read_file("$folder/$_") } qw(dm/uuid wwid device/wwid);
+    # dm-multipath writes 3 for "naa." and 2 for "eui.".
+    my ($mapped, $id) = ($name // '') =~
+        /^(?:(?:part(\d+)-)?mpath-(?:[23]|eui\.)|naa\.|eui\.)([0-9a-f]{16,})$/i or return '';
+    return '' if $id !~ /[^0]/;
+    return join('-', lc $id, $partition // $mapped // ());
+}
+
+sub as_word {
+    my ($text, $length_max) = @_;
+    return substr($text =~ s{([^\w./:@+-])}{sprintf('%%%02X', ord $1)}ager, 0, $length_max);
+}
+
+1;
