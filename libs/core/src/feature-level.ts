@@ -39,6 +39,7 @@
  *    An increment of a transient attribute is refused if the value has changed meanwhile.
  * 9. Every DC probes after maintenance, and fences no node for a rejected definition or for the
  *    resources that a stopped node has left running.
+ *    Grants and holders have the file systems that they may mount.
  */
 
 /**
@@ -140,3 +141,5 @@ export const INCREMENT_LEVEL = 8;
 export const WITNESS_TURN_LEVEL = 8;
 /** From this feature level on, every DC allows for mistyped values and for work by hand. */
 export const MANUAL_WORK_LEVEL = 9;
+/** From this level on, the ledger allows one holder for each file system. */
+export const DISK_LEVEL = 9;

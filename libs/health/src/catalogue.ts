@@ -164,6 +164,15 @@ export const OF_DC = {
     blocksWork: true,
     legacy: "none",
   },
+  "action-held/disk": {
+    about: "another resource has the file system that a start would mount; critical if it is down",
+    summary: "{cause}",
+    remedy:
+      "Correct `device` of {resource} or of {id}. If their disks are copies, run `quorate resource update {resource} uuid_is_shared=true`",
+    command: "quorate why {resource}",
+    blocksWork: true,
+    legacy: "none",
+  },
   "action-held/unmanaged": {
     about:
       "a stop or demotion waits for an unmanaged user on its node; critical if that prevents a recovery",
@@ -196,6 +205,26 @@ export const OF_DC = {
       "To check the resources on {node} again, run `quorate resource cleanup RESOURCE --node {node}` for each",
     command: "quorate why {resource}",
     blocksWork: true,
+    legacy: "none",
+  },
+  "disk-shared/twice": {
+    severity: "critical",
+    about: "a probe or monitor has found one file system mounted by two resources",
+    summary:
+      "{resource} on {node} and {id} on {peer} have the same file system mounted (UUID {uuid})",
+    remedy:
+      "Disable one of them now, and check the file system. If their disks are copies, run `quorate resource update {resource} uuid_is_shared=true`",
+    command: "quorate resource disable {resource}",
+    blocksWork: true,
+    legacy: "none",
+  },
+  "disk-shared/undeclared": {
+    about: "two resources from before the upgrade to 0.8.0 have file systems with one UUID",
+    summary: "{resource} and {id} have file systems with the same UUID, {uuid}",
+    remedy:
+      "If their disks are copies, declare that, which restarts {resource}: {command}. Otherwise disable one of them now",
+    command: "quorate resource update {resource} uuid_is_shared=true",
+    accept: "possible",
     legacy: "none",
   },
   "resource-banned": {

@@ -6,3 +6,5 @@ export { leavesOrphansRunning, limitOf } from "./limits.ts";
 export { formerUses, withFormerUses } from "./former-uses.ts";
 export { earlierMembers, usesOf } from "./uses.ts";
 export type { Use } from "./uses.ts";
+export { DiskRule } from "./disk-rule.ts";
+export type { Mount, PossibleMount } from "./disk-rule.ts";

@@ -10,9 +10,9 @@ export interface PossibleCopy {
   readonly role: Role;
   /**
    * Why the copy may exist: a result has shown it, its operation may have been sent, its probe is
-   * due, or the ledger does not cover the node.
+   * due, the ledger does not cover the node, or the same transition is about to start it.
    */
-  readonly basis: "active" | "granted" | "unprobed" | "uncovered";
+  readonly basis: "active" | "granted" | "unprobed" | "uncovered" | "planned";
   /** For the target of a `migrate_to` without a result, the node that runs the operation. */
   readonly source?: NodeName;
 }
@@ -23,14 +23,15 @@ export interface Refusal {
    * `deleted`: the resource was created since a deletion whose stop is due.
    * `renamed`: it is similar to a deleted resource that has not stopped, and may be its new name.
    * `possible`: a copy may run beside the confirmed one, and cannot be stopped.
+   * `disk`: another resource has the file system that the start would mount.
    */
-  readonly rule: "copies" | "users" | "unconfirmed" | "deleted" | "renamed" | "possible";
+  readonly rule: "copies" | "users" | "unconfirmed" | "deleted" | "renamed" | "possible" | "disk";
   readonly task: string;
   readonly resource: ResourceId;
   readonly node: NodeName;
   /** The copies that are in the way. */
   readonly holders: readonly PossibleCopy[];
-  /** For `possible`: why the copy was not stopped. */
+  /** For `possible`: why the copy was not stopped. For `disk`: the UUID. */
   readonly detail?: string;
 }
 
@@ -43,6 +44,7 @@ export function refusalText({ rule, task, resource, node, holders, detail }: Ref
   const describe = (one: PossibleCopy): string => {
     if (rule === "deleted" || rule === "renamed")
       return `the deleted resource ${one.resource} may still run on ${one.node}`;
+    if (rule === "disk") return diskText(one, detail);
     return rule === "copies" ? copyText(one, task) : useText(one, task);
   };
   const reasons = [...new Set(holders.map(describe))];
@@ -50,6 +52,13 @@ export function refusalText({ rule, task, resource, node, holders, detail }: Ref
   const named = [...reasons.slice(0, NAMED_HOLDERS_MAX), ...(more > 0 ? [`and ${more} more`] : [])];
   const why = named.length === 0 ? "the configuration does not allow it" : named.join(", ");
   return `the ${task} of ${resource} on ${node} is held: ${why}`;
+}
+
+function diskText({ resource, node, basis }: PossibleCopy, uuid: string = ""): string {
+  const disk = `the same file system (UUID ${uuid})`;
+  if (basis === "active") return `${resource} has ${disk} mounted on ${node}`;
+  if (basis === "unprobed") return `${resource} may have ${disk} mounted on ${node}`;
+  return `${resource} is about to mount ${disk} on ${node}`;
 }
 
 function useText({ resource }: PossibleCopy, task: string): string {
@@ -68,5 +77,7 @@ function copyText({ resource, node, role, basis }: PossibleCopy, task: string): 
       return `${resource} has yet to be probed on ${node}`;
     case "uncovered":
       return `the resources on ${node} are unknown`;
+    case "planned":
+      return `${resource} is about to start on ${node}`;
   }
 }

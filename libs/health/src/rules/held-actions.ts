@@ -11,7 +11,7 @@ interface Copy {
 
 /** The interlock's refusal, with its text as the `cause`. */
 export interface HeldAction extends Copy {
-  readonly rule: "copies" | "users" | "unconfirmed" | "deleted" | "renamed" | "possible";
+  readonly rule: "copies" | "users" | "unconfirmed" | "deleted" | "renamed" | "possible" | "disk";
   readonly task: string;
   readonly holders: readonly Copy[];
   readonly cause: string;
@@ -21,6 +21,7 @@ const HOLDER_ENTRIES = {
   copies: "action-held/copy",
   deleted: "action-held/deleted",
   renamed: "action-held/renamed",
+  disk: "action-held/disk",
 } as const;
 
 /** Critical if the resource does not serve in the role that it should, or is not recovered. */

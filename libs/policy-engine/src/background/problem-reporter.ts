@@ -32,6 +32,7 @@ import {
 } from "../problems/store-problems-in-attributes.ts";
 import { ProblemDebounce } from "../problems/problem-debounce.ts";
 import { problemEvents } from "../problems/problem-events.ts";
+import { sharedDiskFindings } from "../problems/shared-disks.ts";
 import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
@@ -154,6 +155,7 @@ export class ProblemReporter {
       ...this.#own,
       ...withHolds(services, lastingHolds(engine, progress, wallMs), replica),
       ...clusterFindings(replica, wallMs),
+      ...sharedDiskFindings(replica),
       ...voteFindings(replica, storeless()),
       ...(unready() ?? announced.filter(({ kind }) => OF_READINESS.has(kind))),
       ...(shared?.() ?? announced.filter(({ kind }) => kind === "shared-node")),

@@ -29,6 +29,7 @@ import type { EngineEffect } from "../io/engine-io.ts";
 import { withUsersStoppedFirst } from "../planning/user-orderings.ts";
 import { schedulerInput } from "../state-queries/scheduler-input.ts";
 import { OutageHistory } from "./outage-history.ts";
+import { withHeldDisk } from "./restart-disk.ts";
 import { restartsIn } from "./restart-graph.ts";
 import { Restartable } from "./restartable.ts";
 
@@ -168,7 +169,9 @@ export class RestartController {
       return this.#endWalk();
     }
     this.#sendAtMs.set(action.id, nowMs + RESEND_MS);
-    this.#options.emit({ kind: "restartLocal", operation: operationOf(action, this.#key) });
+    const { node, state, emit } = this.#options;
+    const operation = withHeldDisk(operationOf(action, this.#key), state()!, node);
+    emit({ kind: "restartLocal", operation });
     this.#follow(hasDelayedFirstRun(action) ? walk.succeeded(action.id) : [], nowMs);
   }
 

@@ -2,13 +2,24 @@
  * A small model of the holder ledger, for an exhaustive search. The ledger's updates, `Grants` and
  * `Interlock` are real. The planner asks for any operation on one resource at any time.
  *
+ * In the kind `disk`, each node has a resource of its own instead. The planner grants a start any
+ * disk, the start may find any, and `DiskRule` is real.
+ *
  * An operation takes effect in one step, and a migration moves the guest in `migrate_to`. Recurring
  * monitors, cleanups and copies that were started by hand are not modelled.
  */
 import { type XmlElement, configurationOf, makeCib, parseXml } from "@quorate/cib";
-import { type NodeName, assert } from "@quorate/core";
-import { History, type Operation, type OperationResult } from "@quorate/executor";
+import { DISK_LEVEL, type NodeName, assert } from "@quorate/core";
+import {
+  DISK_META,
+  History,
+  NO_DISK,
+  type Operation,
+  type OperationResult,
+} from "@quorate/executor";
+import { groupBy } from "@quorate/health";
 import { Interlock } from "@quorate/interlock";
+import { OCF_EXIT } from "@quorate/ocf";
 import {
   type Grant,
   type Holder,
@@ -24,6 +35,7 @@ import {
   releaseNode,
 } from "@quorate/replica";
 import { Grants } from "../dc/transition/grants.ts";
+import { diskRuleOf, mountsOf } from "../state-queries/held-mounts.ts";
 
 export type Rule =
   | "the interlock is asked"
@@ -33,10 +45,13 @@ export type Rule =
   | "exit code 5 proves nothing"
   | "an older result ends no holder"
   | "an earlier probe ends no arrival"
-  | "a transition is committed before it touches a migration";
+  | "a transition is committed before it touches a migration"
+  | "the rule on disks is asked"
+  | "a start mounts only its granted disk"
+  | "a start without a report keeps its granted disk";
 
 export interface ModelOptions {
-  readonly kind: "primitive" | "promotable" | "migrating";
+  readonly kind: "primitive" | "promotable" | "migrating" | "disk";
   /** The initial role on each node. */
   readonly roles: readonly Role[];
   readonly operationsMax: number;
@@ -48,17 +63,22 @@ type Role = "stopped" | "started" | "promoted";
 
 interface Order {
   readonly task: string;
+  readonly resource: string;
   readonly node: NodeName;
+  /** The disk that a start is granted, or `NO_DISK`. */
+  readonly grant?: string;
   /** The other end of a migration. */
   readonly peer?: NodeName;
   readonly transition: number;
   readonly term: number;
 }
 
-type Call = Order & Pick<OperationResult, "callId" | "rc">;
+type Call = Order & Pick<OperationResult, "callId" | "rc" | "disk">;
 
 interface Machine {
   role: Role;
+  /** The disk that is mounted. */
+  disk?: string | undefined;
   link: "claimed" | "unclaimed" | "fenced";
   /** The operations that were sent and have not run. A claim may overtake the last ones. */
   queue: readonly Order[];
@@ -87,7 +107,10 @@ const TASKS = {
   primitive: ["start", "stop", "monitor"],
   promotable: ["start", "stop", "monitor", "promote", "demote"],
   migrating: ["start", "stop", "monitor", "migrate_to", "migrate_from"],
+  disk: ["start", "stop", "monitor"],
 };
+const COPIES_MAX = { primitive: 1, promotable: 2, migrating: 1, disk: Infinity };
+const DISKS = ["uuid=a", "uuid=b"];
 
 export class LedgerModel {
   readonly #options: ModelOptions;
@@ -102,6 +125,7 @@ export class LedgerModel {
     this.#nodes = options.roles.map((_, at) => `n${at + 1}`);
     this.#configuration = configurationOf(cib.root);
     this.#replica = createReplica(this.#nodes, cib);
+    this.#replica.featureLevel = DISK_LEVEL;
     for (const node of this.#nodes) this.#replica.ledger.covered.add(node);
   }
 
@@ -133,8 +157,10 @@ export class LedgerModel {
     const holders: Holder[] = [];
     for (const [at, node] of this.#nodes.entries()) {
       const role = this.#options.roles[at]!;
-      machines[node] = { role, link: "claimed", queue: [], calls: [], uncommitted: [] };
-      if (role !== "stopped") holders.push({ resource: RESOURCE, node, role, callId: 0 });
+      const disk = this.#options.kind === "disk" && role !== "stopped" ? DISKS[at] : undefined;
+      machines[node] = { role, disk, link: "claimed", queue: [], calls: [], uncommitted: [] };
+      const holder = { resource: this.#resourceOn(node), node, callId: 0 };
+      if (role !== "stopped") holders.push({ ...holder, role, ...(disk && { disks: [disk] }) });
     }
     const numbers = { committedTransition: 0, proposedTransition: 0, term: 0 };
     return { machines, holders, ...numbers, granted: null, operations: 0, faults: 0 };
@@ -142,7 +168,9 @@ export class LedgerModel {
 
   #load({ holders, machines, committedTransition }: State): void {
     const replica = this.#replica;
-    replica.ledger.holders.set(RESOURCE, holders);
+    replica.ledger.holders.clear();
+    for (const [id, same] of groupBy(holders, ({ resource }) => resource))
+      replica.ledger.holders.set(id, same);
     replica.transition = committedTransition;
     replica.outbox.length = 0;
     for (const node of this.#nodes) {
@@ -154,13 +182,22 @@ export class LedgerModel {
 
   #violation({ machines, holders, granted }: State): string | null {
     const copies = Object.entries(machines).filter(([, { role }]) => role !== "stopped");
-    if (copies.length > (this.#options.kind === "promotable" ? 2 : 1)) return "a copy too many";
+    if (copies.length > COPIES_MAX[this.#options.kind]) return "a copy too many";
+    const disks = copies.flatMap(([, { disk }]) => disk ?? []);
+    if (new Set(disks).size < disks.length) return "a disk mounted twice";
     if (copies.filter(([, { role }]) => role === "promoted").length > 1) return "two primaries";
     for (const [node, { role }] of copies)
       if (!holders.some((one) => one.node === node && [role, "promoted"].includes(one.role)))
         return `no holder on ${node}`;
+    for (const [node, { disk }] of copies)
+      if (disk && !holders.some((one) => one.node === node && one.disks?.includes(disk)))
+        return `no holder of ${disk} on ${node}`;
     const isQuiet = granted === null && Object.values(machines).every(isSettled);
     return isQuiet && holders.some(({ grant }) => grant !== undefined) ? "an endless grant" : null;
+  }
+
+  #resourceOn(node: NodeName): string {
+    return this.#options.kind === "disk" ? `${RESOURCE}-${node}` : RESOURCE;
   }
 
   #has(rule: Rule): boolean {
@@ -187,9 +224,13 @@ export class LedgerModel {
     if (machine.link !== "claimed" || state.operations === operationsMax) return;
     const peers = this.#nodes.filter((one) => one !== node);
     for (const task of TASKS[kind]) {
-      const base = { task, node, transition: state.proposedTransition + 1, term: state.term };
+      const numbers = { transition: state.proposedTransition + 1, term: state.term };
+      const base = { task, resource: this.#resourceOn(node), node, ...numbers };
       if (state.granted !== null && grantsOf(base).length > 0) continue;
-      const orders = task.startsWith("migrate") ? peers.map((peer) => ({ ...base, peer })) : [base];
+      let orders: readonly Order[] = [base];
+      if (task.startsWith("migrate")) orders = peers.map((peer) => ({ ...base, peer }));
+      if (task === "start" && kind === "disk")
+        orders = [...DISKS, NO_DISK].map((grant) => ({ ...base, grant }));
       for (const order of orders) yield [`plan ${task} ${node}`, (next) => this.#plan(next, order)];
     }
   }
@@ -215,13 +256,18 @@ export class LedgerModel {
     const grants = new Grants(this.#replica);
     grants.open(grantsOf(order));
     if (state.machines[order.node]!.link !== "claimed") return false;
-    if (!grants.isCommitted(RESOURCE, operation.transitionKey)) return false;
+    if (!grants.isCommitted(order.resource, operation.transitionKey)) return false;
     const interlock = new Interlock({
       configuration: this.#configuration,
       copiesOf: (id) => grants.copiesOf(id),
       ending: () => [],
       isLost: () => false,
     });
+    const { resource, node, grant: disk = NO_DISK } = order;
+    const rule = diskRuleOf(this.#replica, this.#configuration);
+    const isTaken =
+      disk !== NO_DISK && rule.check({ resource, node, disk }, mountsOf(grants.holders));
+    if (isTaken && this.#has("the rule on disks is asked")) return false;
     const refusal = interlock.check({ ...operation, node: order.node });
     return refusal === null || !this.#has("the interlock is asked");
   }
@@ -244,8 +290,12 @@ export class LedgerModel {
     const [order] = state.machines[node]!.queue;
     if (order === undefined) return;
     const name = `${order.task} ${node}`;
-    yield [`${name} runs`, (next) => finish(next, order, work(next, order))];
     yield [`${name} fails`, (next) => finish(next, order, 1), 1];
+    if (order.grant !== undefined && state.machines[node]!.role === "stopped")
+      return yield* this.#mounts(order);
+    const run = (next: State): void =>
+      finish(next, order, work(next, order), next.machines[node]!.disk);
+    yield [`${name} runs`, run];
     const failLate = (next: State): void => {
       work(next, order);
       finish(next, order, 1);
@@ -253,6 +303,29 @@ export class LedgerModel {
     const rc = this.#has("exit code 5 proves nothing") ? 5 : 7;
     if (order.task === "monitor") yield [`${name} exits 5`, (next) => finish(next, order, rc), 1];
     else yield [`${name} works but fails`, failLate, 1];
+  }
+
+  *#mounts(order: Order): Generator<Move> {
+    for (const disk of DISKS) {
+      const name = `start ${order.node} finds ${disk}`;
+      if (disk !== order.grant && this.#has("a start mounts only its granted disk")) {
+        yield [name, (next) => finish(next, order, OCF_EXIT.otherDisk, disk)];
+        continue;
+      }
+      const mount = (next: State): void =>
+        void Object.assign(next.machines[order.node]!, { role: "started", disk });
+      const succeed = (next: State): void => {
+        mount(next);
+        finish(next, order, 0, disk);
+      };
+      const isKept = this.#has("a start without a report keeps its granted disk");
+      const timeOut = (next: State): void => {
+        mount(next);
+        finish(next, isKept ? order : { ...order, grant: NO_DISK }, 1);
+      };
+      yield [name, succeed];
+      yield [`${name}, and times out`, timeOut, 1];
+    }
   }
 
   *#nodeEvents(state: State, node: NodeName): Generator<Move> {
@@ -286,7 +359,9 @@ export class LedgerModel {
   /** The uncommitted results stay, so the executor repeats them after its history. */
   #claim(next: State, node: NodeName, accepted: readonly Order[]): void {
     const machine = next.machines[node]!;
-    const history = new History(machine.calls.map(resultOf)).relevant();
+    const history = new History(
+      machine.calls.map(resultOf).filter(({ status }) => status !== "cancelled"),
+    ).relevant();
     const listed = this.#has("a claim ends unused grants") ? accepted : machine.queue;
     const inProgress = this.#has("a claim lists the operations in progress")
       ? listed.flatMap(grantsOf)
@@ -298,7 +373,14 @@ export class LedgerModel {
   }
 
   #endBoot(next: State, node: NodeName, link: Machine["link"]): void {
-    next.machines[node] = { role: "stopped", link, queue: [], calls: [], uncommitted: [] };
+    next.machines[node] = {
+      role: "stopped",
+      disk: undefined,
+      link,
+      queue: [],
+      calls: [],
+      uncommitted: [],
+    };
     this.#load(next);
     this.#commitTransitions(next);
     releaseNode(this.#replica, node);
@@ -330,7 +412,7 @@ function send({ machines }: State, order: Order): void {
 function work({ machines }: State, { task, node, peer }: Order): number {
   const machine = machines[node]!;
   if (task === "monitor") return PROBE_CODES[machine.role];
-  if (task === "stop") machine.role = "stopped";
+  if (task === "stop") [machine.role, machine.disk] = ["stopped", undefined];
   else if (machine.role === "stopped") {
     if (task !== "start") return 7;
     machine.role = "started";
@@ -344,9 +426,9 @@ function work({ machines }: State, { task, node, peer }: Order): number {
   return 0;
 }
 
-function finish({ machines }: State, order: Order, rc: number): void {
+function finish({ machines }: State, order: Order, rc: number, disk?: string): void {
   const machine = machines[order.node]!;
-  const call = { ...order, callId: machine.calls.length + 1, rc };
+  const call = { ...order, callId: machine.calls.length + 1, rc, ...(disk && { disk }) };
   machine.queue = machine.queue.slice(1);
   machine.calls = [...machine.calls, call];
   machine.uncommitted = [...machine.uncommitted, call];
@@ -357,26 +439,32 @@ function grantsOf(order: Order): readonly Grant[] {
   return needsGrant(operation) ? [grantFor(order.node, operation)] : [];
 }
 
-function operationOf({ task, node, peer = node, transition, term }: Order): Operation {
+function operationOf(order: Order): Operation {
+  const { task, resource, node, peer = node, grant, transition, term } = order;
   const [source, target] = task === "migrate_to" ? [node, peer] : [peer, node];
   const targetRc = task === "monitor" ? 7 : 0;
   return {
     transitionKey: `0:${transition}:${targetRc}:dc-${term}`,
-    resource: RESOURCE,
+    resource,
     agent: { class: "ocf", provider: "quorate", type: "Simulated" },
     task,
     intervalMs: 0,
     timeoutMs: 1_000,
     targetRc,
     parameters: {},
-    meta: peer === node ? {} : { migrate_source: source, migrate_target: target },
+    meta: {
+      ...(peer !== node && { migrate_source: source, migrate_target: target }),
+      ...(grant !== undefined && { [DISK_META]: grant }),
+    },
   };
 }
 
 function resultOf(call: Call): OperationResult {
-  const { callId, rc } = call;
+  const { callId, rc, disk } = call;
+  const status = rc === OCF_EXIT.otherDisk ? "cancelled" : "done";
   const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 0, queueMs: 0 };
-  return { operation: operationOf(call), callId, rc, status: "done", exitReason: "", ...times };
+  const outcome = { rc, status, exitReason: "", ...(disk && { disk }) } as const;
+  return { operation: operationOf(call), callId, ...outcome, ...times };
 }
 
 function cibOf(kind: ModelOptions["kind"]): XmlElement {

@@ -2,8 +2,15 @@
  * Tracks the feature levels that peers support, and raises the cluster's level (see
  * libs/core/src/feature-level.ts).
  */
-import { DOCUMENTS_LEVEL, FIRST_LEVEL, INTERLOCK_LEVEL, type NodeName } from "@quorate/core";
+import {
+  DISK_LEVEL,
+  DOCUMENTS_LEVEL,
+  FIRST_LEVEL,
+  INTERLOCK_LEVEL,
+  type NodeName,
+} from "@quorate/core";
 import type { Command } from "../state/command.ts";
+import { noteEarlierDevices } from "../state/earlier-devices.ts";
 import { draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
 import { seedDeletions } from "../state/seed-deletions.ts";
@@ -45,6 +52,8 @@ export function applyFeatureLevel(replica: Replica, command: RaiseLevel): Applie
   const { level, by, atMs, requestId } = command;
   if (level <= replica.featureLevel) return { events: [], error: null };
   const hadOwnLedger = replica.featureLevel < INTERLOCK_LEVEL;
+  const beginsToCountDisks = replica.featureLevel < DISK_LEVEL && level >= DISK_LEVEL;
+  if (beginsToCountDisks && requestId !== FIRST_LEVEL_REQUEST) noteEarlierDevices(replica);
   replica.featureLevel = level;
   // The ledgers of the processes may differ, so all begin anew from the replicated state
   if (hadOwnLedger && level >= INTERLOCK_LEVEL) {

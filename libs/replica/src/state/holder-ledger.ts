@@ -7,7 +7,7 @@
  * command's outcome may depend on it.
  */
 import type { NodeName, ResourceId } from "@quorate/core";
-import type { Operation } from "@quorate/executor";
+import { type Operation, grantedDisk } from "@quorate/executor";
 import { configuredId } from "./resource-index.ts";
 
 /** A resource that may be active in the current boot of a node. */
@@ -24,10 +24,12 @@ export interface Holder {
   readonly missedUntil?: number;
   /** The last one-off operation that showed this copy. An executor may repeat earlier results. */
   readonly callId?: number;
+  /** The agent's reports of the file systems that it may have mounted, newest last. Never empty. */
+  readonly disks?: readonly string[];
 }
 
 /** The permission to send one start, promotion or step of a migration. */
-export type Grant = Pick<Holder, "resource" | "node" | "role" | "source"> & {
+export type Grant = Pick<Holder, "resource" | "node" | "role" | "source" | "disks"> & {
   readonly grant: string;
 };
 
@@ -66,7 +68,9 @@ export function grantFor(executor: NodeName, operation: Operation): Grant {
   const target = task === "migrate_to" ? meta["migrate_target"] : undefined;
   if (target !== undefined)
     return { resource, node: target, role: "started", grant, source: executor };
-  return { resource, node: executor, role: task === "promote" ? "promoted" : "started", grant };
+  const role = task === "promote" ? "promoted" : "started";
+  const disk = grantedDisk(operation);
+  return { resource, node: executor, role, grant, ...(disk !== undefined && { disks: [disk] }) };
 }
 
 /** Returns the holders of the resource, and of the other instances of its clone. */

@@ -37,6 +37,15 @@ export interface HolderDefinition extends Pick<Operation, "agent" | "parameters"
   readonly bootId: BootId | null;
 }
 
+/** See last-disks.ts. */
+export interface LastDisk {
+  readonly node: NodeName;
+  /** The parameter `device`. */
+  readonly device: string;
+  /** The agent's report. */
+  readonly disk: string;
+}
+
 export interface LedgerNotes {
   formerOrders: readonly FormerOrder[];
   readonly rechecks: Rechecks;
@@ -46,6 +55,10 @@ export interface LedgerNotes {
   readonly definitions: Map<string, HolderDefinition>;
   /** The digests of the last definitions under which each primitive has run, newest first. */
   readonly proven: Map<ResourceId, readonly string[]>;
+  /** By primitive, with at most one entry for each node, newest first. */
+  readonly lastDisks: Map<ResourceId, readonly LastDisk[]>;
+  /** See earlier-devices.ts. */
+  readonly earlierDevices: Map<ResourceId, string>;
 }
 
 type Entries<V> = readonly (readonly [string, V])[];
@@ -58,6 +71,8 @@ export interface StoredNotes {
   readonly doubtful: Entries<DoubtfulCopy>;
   readonly definitions: Entries<HolderDefinition>;
   readonly proven: Entries<readonly string[]>;
+  readonly lastDisks: Entries<readonly LastDisk[]>;
+  readonly earlierDevices: Entries<string>;
 }
 
 export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
@@ -70,6 +85,8 @@ export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
     doubtful: new Map(stored.doubtful),
     definitions: new Map(stored.definitions),
     proven: new Map(stored.proven),
+    lastDisks: new Map(stored.lastDisks),
+    earlierDevices: new Map(stored.earlierDevices),
   };
 }
 
@@ -79,6 +96,8 @@ export function storedNotes({
   doubtful,
   definitions,
   proven,
+  lastDisks,
+  earlierDevices,
 }: LedgerNotes): StoredNotes {
   return {
     formerOrders,
@@ -87,5 +106,7 @@ export function storedNotes({
     doubtful: [...doubtful],
     definitions: [...definitions],
     proven: [...proven],
+    lastDisks: [...lastDisks],
+    earlierDevices: [...earlierDevices],
   };
 }

@@ -1,6 +1,7 @@
 /** Changes the holder ledger when a result, a claim or a node's condition is committed. */
-import type { NodeName, ResourceId } from "@quorate/core";
+import { DISK_LEVEL, type NodeName, type ResourceId } from "@quorate/core";
 import { type OperationResult, isRestartStep } from "@quorate/executor";
+import { disksAfter } from "./held-disks.ts";
 import { evidenceOf } from "./holder-evidence.ts";
 import {
   type Grant,
@@ -18,7 +19,7 @@ import { isOrderedWithoutQuorum } from "./no-quorum-operations.ts";
 import type { Replica } from "./replica.ts";
 import { UNKNOWN_GRANT } from "./seed-ledger.ts";
 
-export type LedgerState = Pick<Replica, "ledger" | "nodes" | "transition">;
+export type LedgerState = Pick<Replica, "ledger" | "nodes" | "transition" | "featureLevel">;
 
 /** An executor's answer to a claim. */
 export interface ClaimAnswer {
@@ -53,7 +54,14 @@ export function recordLedgerResult(
   const local = same.filter((one) => one.node === node);
   const copies = local.filter(isObserved);
   const newest = Math.max(0, ...copies.map(({ callId }) => callId!));
-  if (result.callId < newest) return;
+  const disks = state.featureLevel >= DISK_LEVEL ? disksAfter(copies, result) : [];
+  if (result.callId < newest) {
+    // A claim dates a holder by its last result, which may say nothing about the disk of this start
+    if (grants.length === 0 || disks.length === 0) return;
+    removeHolders(ledger, copies);
+    for (const one of copies) addHolder(ledger, { ...one, disks });
+    return;
+  }
   const arrivals = local.filter(
     (one) => isArrival(one) && (grants.length > 0 || isOrderedAfter(one.missedUntil!, result)),
   );
@@ -61,7 +69,8 @@ export function recordLedgerResult(
   if (evidence === "stopped") return;
   const staysPromoted = evidence === "active" && copies.some(({ role }) => role === "promoted");
   const role = evidence === "promoted" || staysPromoted ? "promoted" : "started";
-  addHolder(ledger, { resource, node, role, callId: intervalMs === 0 ? result.callId : newest });
+  const callId = intervalMs === 0 ? result.callId : newest;
+  addHolder(ledger, { resource, node, role, callId, ...(disks.length > 0 && { disks }) });
 }
 
 /**

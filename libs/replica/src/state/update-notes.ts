@@ -4,8 +4,10 @@ import type { NodeName } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { Command } from "./command.ts";
 import { noteDoubt, pruneDoubts } from "./doubtful-copies.ts";
+import { pruneEarlierDevices } from "./earlier-devices.ts";
 import { formerOrdersAfter } from "./former-orders.ts";
 import { noteDefinition, pruneDefinitions } from "./holder-definitions.ts";
+import { noteDisk, pruneLastDisks } from "./last-disks.ts";
 import { updateRechecks } from "./rechecks.ts";
 import type { Replica } from "./replica.ts";
 
@@ -25,11 +27,13 @@ const PRUNING: ReadonlySet<Command["kind"]> = new Set([
 export function updateNotes(replica: Replica, command: Command, before: Cib): void {
   replica.notes.formerOrders = formerOrdersAfter(replica, command, before);
   updateRechecks(replica, command, before);
+  pruneEarlierDevices(replica, before);
   if (command.kind === "results") noteResults(replica, command.node, command.results);
   if (command.kind === "joined") noteResults(replica, command.node, command.history);
   if (!PRUNING.has(command.kind)) return;
   pruneDoubts(replica);
   pruneDefinitions(replica);
+  pruneLastDisks(replica);
 }
 
 function noteResults(replica: Replica, node: NodeName, results: readonly OperationResult[]): void {
@@ -37,5 +41,6 @@ function noteResults(replica: Replica, node: NodeName, results: readonly Operati
     if (result.status === "cancelled" || result.operation.agent.class === "stonith") continue;
     noteDoubt(replica, node, result);
     noteDefinition(replica, node, result);
+    noteDisk(replica, node, result);
   }
 }

@@ -5,13 +5,21 @@ import { fieldsOf, text } from "../wire-field.ts";
 
 const inGrant = fieldsOf("Grant");
 
-export function grantToProto({ resource, node, role, grant, source }: Grant): GrantProto {
+export function grantToProto({
+  resource,
+  node,
+  role,
+  grant,
+  source,
+  disks = [],
+}: Grant): GrantProto {
   return {
     resource: text(resource, inGrant("resource")),
     node: text(node, inGrant("node")),
     isPromotion: role === "promoted",
     transitionKey: text(grant, inGrant("transition_key")),
     source: source ?? null,
+    disks: [...disks],
   };
 }
 
@@ -23,5 +31,6 @@ export function grantFromProto(proto: GrantProto): Grant {
     role: proto.isPromotion ? "promoted" : "started",
     grant: text(proto.transitionKey, inGrant("transition_key")),
     ...(source === null ? {} : { source }),
+    ...(proto.disks.length === 0 ? {} : { disks: [...proto.disks] }),
   };
 }

@@ -4,12 +4,13 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
-import { isProbe } from "@quorate/executor";
+import { grantedDisk, isProbe } from "@quorate/executor";
 import { groupBy } from "@quorate/health";
 import { Interlock, type PossibleCopy, type Refusal, type Step, gainOf } from "@quorate/interlock";
 import { type Replica, configuredId, holdersOf, isLost, needsGrant } from "@quorate/replica";
 import type { Action, Graph } from "@quorate/transition";
 import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
+import { diskRuleOf, mountsOf } from "../../state-queries/held-mounts.ts";
 import { isAtSystemShutdown } from "../../state-queries/leave-request.ts";
 import type { Grants } from "./grants.ts";
 import type { HolderProbes } from "./holder-probes.ts";
@@ -63,7 +64,7 @@ export class ActionGate {
       (one) => one.source !== undefined,
     );
     if (isMigrating && replica.transition < transition) return "ungranted";
-    const refusal = this.#interlock.check(action);
+    const refusal = this.#interlock.check(action) ?? this.#checkDisk(action);
     if (refusal === null) return "allowed";
     // The machine goes down regardless, so only a user that the cluster can stop is awaited
     const mustEnd = isLowering(action) && isAtSystemShutdown(replica.cib, action.node);
@@ -73,6 +74,14 @@ export class ActionGate {
   /** True if the transition has yet to probe, stop or demote the copy. */
   isAddressed({ resource, node }: PossibleCopy): boolean {
     return this.#awaited(configuredId(resource)).some((one) => one.node === node);
+  }
+
+  #checkDisk(action: OperationAction): Refusal | null {
+    const { replica, configuration, grants } = this.#options;
+    const [{ resource, node }, disk] = [action, grantedDisk(action)];
+    if (disk === undefined) return null;
+    const rule = diskRuleOf(replica, configuration);
+    return rule.check({ resource, node, disk }, mountsOf(grants.holders));
   }
 
   /** A copy that this transition starts is managed too, so the next one will stop it. */

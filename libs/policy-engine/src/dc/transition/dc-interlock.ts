@@ -5,7 +5,7 @@
  */
 import { type Cib, type XmlElement, configurationOf } from "@quorate/cib";
 import { type NodeName, type Time, assert, type WallMs } from "@quorate/core";
-import type { Operation } from "@quorate/executor";
+import { type Operation, type OperationResult, isDiskRequest } from "@quorate/executor";
 import type { PossibleCopy, Refusal } from "@quorate/interlock";
 import {
   type Command,
@@ -22,6 +22,7 @@ import {
 import { type OperationAction, isOperation, operationOf } from "../../io/action-to-operation.ts";
 import { ActionGate, type Verdict } from "./action-gate.ts";
 import type { Reconciled } from "./adopt-running-operations.ts";
+import { DiskRequests } from "./disk-requests.ts";
 import { Grants } from "./grants.ts";
 import type { PassContext } from "./graph-passes.ts";
 import { HolderProbes } from "./holder-probes.ts";
@@ -34,6 +35,7 @@ export class DcInterlock {
   readonly #replica: Replica;
   readonly #grants: Grants;
   readonly #probes: HolderProbes;
+  readonly #diskRequests = new DiskRequests();
   readonly #maintenance = new MaintenanceRules();
   #configuration: XmlElement;
   /** The actions that the last plan has left out. */
@@ -57,12 +59,16 @@ export class DcInterlock {
     return this.#guarded?.run.refusals ?? this.#remaining;
   }
 
-  get passContext(): Pick<PassContext, "replica" | "configuration" | "grants" | "probes"> {
+  get passContext(): Pick<
+    PassContext,
+    "replica" | "configuration" | "grants" | "probes" | "diskRequests"
+  > {
     return {
       replica: this.#replica,
       configuration: this.#configuration,
       grants: this.#grants,
       probes: this.#probes,
+      diskRequests: this.#diskRequests,
     };
   }
 
@@ -132,11 +138,16 @@ export class DcInterlock {
   /** Call for every applied entry. Returns the reason for a new decision, or null. */
   onApplied(command: Command, { nowMs }: Time): string | null {
     if (command.kind === "transitionEnded") this.#grants.forget(command.revoked ?? []);
-    if (command.kind === "cleanup") this.#probes.endPauses(nowMs);
+    if (command.kind === "cleanup") {
+      this.#probes.endPauses(nowMs);
+      this.#diskRequests.endPauses(nowMs);
+    }
     if (command.kind === "results") {
       const { node, results } = command;
       const [first] = results.filter((result) => this.#probes.onResult(node, result, nowMs));
-      return first === undefined ? null : `${first.operation.resource} was probed on ${node}`;
+      for (const result of results) this.#diskRequests.onResult(node, result, nowMs);
+      if (first !== undefined) return `${first.operation.resource} was probed on ${node}`;
+      return this.#diskChange(node, results);
     }
     if (command.kind !== "fenceEnded") return null;
     const { nodes, transition } = this.#replica;
@@ -147,16 +158,34 @@ export class DcInterlock {
     return this.#grants.holders.some(isInterrupted) ? "a migration was interrupted" : null;
   }
 
+  /** Returns the reason for a new decision if a start needs another disk, or may now get its own. */
+  #diskChange(node: NodeName, results: readonly OperationResult[]): string | null {
+    const request = results.find(isDiskRequest);
+    if (request !== undefined) return `${request.operation.resource} has read its disk on ${node}`;
+    const rivals = this.#foreseen.flatMap(({ rule, holders }) => (rule === "disk" ? holders : []));
+    const ended = results.find(
+      ({ operation: { resource, intervalMs } }) =>
+        intervalMs === 0 && rivals.some((one) => one.resource === resource && one.node === node),
+    );
+    if (ended === undefined) return null;
+    return `${ended.operation.task} of ${ended.operation.resource} on ${node} ended`;
+  }
+
   /** Call at every step. Returns the reason for a new decision, or null. */
   advance({ nowMs }: Time): string | null {
     const due = this.#probes.tick(nowMs);
     if (due !== null) return `the next probe of ${due} is due`;
+    const unread = this.#diskRequests.tick(nowMs);
+    if (unread !== null) return `the disk of ${unread} is read again`;
     const isSettling = (one: PossibleCopy): boolean =>
       one.basis === "granted" || this.#guarded?.gate.isAddressed(one) === true;
-    const overlooked = this.#gated.flatMap(({ holders }) =>
-      holders.some(isSettling) ? [] : holders,
+    const overlooked = this.#gated.flatMap(({ rule, holders }) =>
+      rule === "disk" || holders.some(isSettling) ? [] : holders,
     );
-    return this.#dispute(overlooked);
+    // The holder of a disk is another resource, which is left alone while it visibly runs
+    const rivals = this.refusals.flatMap(({ rule, holders }) => (rule === "disk" ? holders : []));
+    const unseen = rivals.filter((one) => one.basis === "active" && this.#seemsStopped(one));
+    return this.#dispute([...overlooked, ...unseen]);
   }
 
   /**
@@ -164,16 +193,15 @@ export class DcInterlock {
    * history shows as stopped or migrated would otherwise delay starts until the node returns.
    */
   doubtBeforeLeave(node: NodeName): string | null {
-    const seemsStopped = ({ resource }: Holder): boolean => {
-      const history = resourceHistory(this.#replica.cib, node, resource);
-      if (history === null) return false;
-      return (
-        !isActive(history) || lastOperationOf(history)?.attributes["operation"] === "migrate_to"
-      );
-    };
     return this.#dispute(
-      this.#grants.holders.filter((one) => one.node === node && seemsStopped(one)),
+      this.#grants.holders.filter((one) => one.node === node && this.#seemsStopped(one)),
     );
+  }
+
+  #seemsStopped({ resource, node }: Pick<Holder, "resource" | "node">): boolean {
+    const history = resourceHistory(this.#replica.cib, node, resource);
+    if (history === null) return false;
+    return !isActive(history) || lastOperationOf(history)?.attributes["operation"] === "migrate_to";
   }
 
   #dispute(holders: readonly Pick<Holder, "resource" | "node">[]): string | null {

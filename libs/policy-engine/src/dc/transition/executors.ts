@@ -12,14 +12,18 @@ import {
   type Time,
 } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport, OperationResult } from "@quorate/executor";
+import { usesDisk } from "@quorate/ocf";
 import {
+  type Holder,
   type NodeCondition,
   type Replica,
   type ViewMember,
+  allHolders,
   grantFor,
   historyOf,
   needsGrant,
   nodeState,
+  resourceHistory,
 } from "@quorate/replica";
 import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
 import type { DcConfig } from "../../io/engine-config.ts";
@@ -159,10 +163,22 @@ export class Executors {
     }
   }
 
-  /** Call when the feature level has changed, which may have begun a new holder ledger. */
+  /**
+   * Call when the feature level has changed, which may have begun a new holder ledger, or the
+   * counting of disks. The executors' histories have the disks that the ledger lacks.
+   */
   reclaimUncovered(): void {
+    const { cib, ledger } = this.#options.replica;
+    const mayLackDisk = ({ resource, node, disks }: Holder): boolean => {
+      const { class: kind = "", type = "" } =
+        resourceHistory(cib, node, resource)?.attributes ?? {};
+      return disks === undefined && usesDisk({ class: kind, type });
+    };
+    const lacking = new Set(
+      allHolders(ledger).flatMap((one) => (mayLackDisk(one) ? one.node : [])),
+    );
     for (const node of this.#joined) {
-      if (this.#options.replica.ledger.covered.has(node)) continue;
+      if (ledger.covered.has(node) && !lacking.has(node)) continue;
       this.#outdated.add(node);
       this.#needsView = true;
     }

@@ -11,6 +11,7 @@ import { asScheduled } from "../../state-queries/with-deleted.ts";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
 import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
 import { type Reconciled, decidesState, reconcile } from "./adopt-running-operations.ts";
+import { type DiskContext, withDiskGrants } from "./disk-starts.ts";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import { withLostUsersFenced } from "./lost-users.ts";
 import { withoutTargetsLeaving } from "./migration-targets.ts";
@@ -27,7 +28,7 @@ export interface AdaptedPlan extends Reconciled {
   readonly refusals: readonly Refusal[];
 }
 
-export interface PassContext extends HolderContext {
+export interface PassContext extends HolderContext, DiskContext {
   readonly probes: HolderProbes;
   /** The operations of earlier transitions that the scheduler took to be in progress. */
   readonly open: readonly OpenOperation[];
@@ -123,6 +124,13 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
       ...plan,
       graph: withoutTargetsLeaving(plan.graph, grants, replica),
     }),
+  },
+  {
+    name: "grant disks",
+    reason:
+      "Two resources may name one file system. A start may mount only the one that it is " +
+      "granted, and waits while another resource has it.",
+    apply: (plan, context) => withHold(plan, withDiskGrants(plan.graph, context)),
   },
   {
     name: "hold back actions for unresponsive nodes",

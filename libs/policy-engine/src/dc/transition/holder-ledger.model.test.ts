@@ -14,8 +14,10 @@ const WITH_SPARE: ModelOptions = {
   roles: ["started", "started", "stopped"],
   faultsMax: 0,
 };
+const FREE_DISKS: ModelOptions = { ...PRIMITIVE, kind: "disk" };
+const MOUNTED: ModelOptions = { ...RUNNING, kind: "disk" };
 
-test.each([PRIMITIVE, RUNNING, GUEST, DATABASE, WITH_SPARE])(
+test.each([PRIMITIVE, RUNNING, GUEST, DATABASE, WITH_SPARE, FREE_DISKS, MOUNTED])(
   "every copy has a holder, and none is too many: $kind, $roles",
   (options) => {
     const { states, violation } = new LedgerModel(options).search();
@@ -34,6 +36,10 @@ test.each<[Rule, string, ModelOptions]>([
   ["exit code 5 proves nothing", "no holder", RUNNING],
   ["an older result ends no holder", "no holder", PRIMITIVE],
   ["an earlier probe ends no arrival", "no holder", { ...GUEST, faultsMax: 0 }],
+  ["the rule on disks is asked", "a disk mounted twice", MOUNTED],
+  ["the rule on disks is asked", "a disk mounted twice", { ...FREE_DISKS, faultsMax: 0 }],
+  ["a start mounts only its granted disk", "no holder of", FREE_DISKS],
+  ["a start without a report keeps its granted disk", "no holder of", FREE_DISKS],
 ])(
   "without the rule that %s, the search finds %s",
   (without, want, options) => {

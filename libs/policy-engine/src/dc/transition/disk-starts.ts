@@ -1,0 +1,130 @@
+/**
+ * Gives each start of a file system the disk that it may mount, and holds it back while another
+ * resource has that disk. The interlock would refuse such a start anyway, but could neither choose
+ * between two starts nor let optional followers pass. Source: docs/internals/disks.md.
+ */
+import type { XmlElement } from "@quorate/cib";
+import { DISK_LEVEL } from "@quorate/core";
+import { DISK_META, NO_DISK, isProbe } from "@quorate/executor";
+import type { PossibleMount, Refusal } from "@quorate/interlock";
+import { usesDisk } from "@quorate/ocf";
+import { type Replica, lastDisk } from "@quorate/replica";
+import { type ActionId, type Graph, withPredecessors, withoutActions } from "@quorate/transition";
+import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
+import { diskRuleOf, mountsOf } from "../../state-queries/held-mounts.ts";
+import type { DiskRequest, DiskRequests } from "./disk-requests.ts";
+import type { Grants } from "./grants.ts";
+import type { HeldPlan } from "./hold-back.ts";
+import { withoutOptionalWaits } from "./optional-orders.ts";
+
+export interface DiskContext {
+  readonly replica: Replica;
+  readonly configuration: XmlElement;
+  readonly grants: Grants;
+  readonly diskRequests: DiskRequests;
+}
+
+/** What the DC knows about the disk that an operation's `device` names. */
+interface Expectation {
+  readonly action: OperationAction;
+  readonly disk: string | undefined;
+  /** Set if the agent has just read the disk. Otherwise `disk` is the last one that was mounted. */
+  readonly request: DiskRequest | undefined;
+  /** True if the resource has mounted this disk from this `device` before. */
+  readonly isOwner: boolean;
+}
+
+export function withDiskGrants(
+  graph: Graph,
+  context: DiskContext,
+): HeldPlan & { readonly refusals: readonly Refusal[] } {
+  const { replica, configuration, diskRequests } = context;
+  const operations = graph.actions.filter(isOperation).filter(({ agent }) => usesDisk(agent));
+  const starts = operations.filter(({ task }) => task === "start");
+  if (starts.length === 0 || replica.featureLevel < DISK_LEVEL) {
+    diskRequests.onPlan([], []);
+    return { graph, held: new Set(), refusals: [] };
+  }
+
+  const rule = diskRuleOf(replica, configuration);
+  const taken = [...lastingMounts(graph, context), ...unprobedMounts(operations, context)];
+  const actions = [...graph.actions];
+  const held = new Set<ActionId>();
+  const refusals: Refusal[] = [];
+  const expectations = starts.map((start) => expectationOf(start, context));
+  for (const { action, disk, request } of byPrecedence(expectations, graph, replica)) {
+    const { id, resource, node, meta } = action;
+    const refusal = disk === undefined ? null : rule.check({ resource, node, disk }, taken);
+    const isGranted = disk !== undefined && refusal === null && request?.isUnstable !== true;
+    // Without a disk, the start only reads which one it needs
+    actions[id] = { ...action, meta: { ...meta, [DISK_META]: isGranted ? disk : NO_DISK } };
+    if (isGranted) taken.push({ resource, node, disk, basis: "planned" });
+    if (isGranted || request === undefined) continue;
+    if (refusal !== null) refusals.push(refusal);
+    if (!request.isDue) held.add(id);
+  }
+  diskRequests.onPlan(
+    starts,
+    starts.filter(({ id }) => held.has(id)),
+  );
+  const marked = { ...graph, actions };
+  const free = held.size === 0 ? marked : withoutOptionalWaits(marked, held, replica);
+  return { graph: withoutActions(free, held), held: new Set(), refusals };
+}
+
+function expectationOf(
+  action: OperationAction,
+  { replica, diskRequests }: DiskContext,
+): Expectation {
+  const device = action.parameters["device"] ?? "";
+  const last = lastDisk(replica, action.resource, { node: action.node, device });
+  const request = action.task === "start" ? diskRequests.of(action) : undefined;
+  const disk = request?.disk ?? last?.disk;
+  return { action, disk, request, isOwner: last?.device === device && last.disk === disk };
+}
+
+/** The interlock makes a start wait for the fencing of a holder's node, without a new decision. */
+function lastingMounts({ actions }: Graph, { grants }: DiskContext): readonly PossibleMount[] {
+  const fencings = actions.filter(({ kind, task }) => kind === "fence" && task !== "on");
+  return mountsOf(grants.holders).filter(({ node }) => !fencings.some((one) => one.node === node));
+}
+
+/** A resource may have been mounted by hand on a node whose probe is still due. */
+function unprobedMounts(
+  operations: readonly OperationAction[],
+  context: DiskContext,
+): readonly PossibleMount[] {
+  return operations.filter(isProbe).flatMap((probe) => {
+    const { disk, isOwner } = expectationOf(probe, context);
+    const { resource, node } = probe;
+    return isOwner ? [{ resource, node, disk: disk!, basis: "unprobed" } as const] : [];
+  });
+}
+
+/**
+ * Of two starts with one disk, the first in this order gets it. The owner goes first, so that a
+ * mistyped resource does not take the disk while the owner moves. A start that waits for one which
+ * may be held goes after it, or each would wait for the other.
+ */
+function byPrecedence(
+  expectations: readonly Expectation[],
+  graph: Graph,
+  replica: Replica,
+): readonly Expectation[] {
+  const requesting = expectations.filter(({ request }) => request !== undefined);
+  const ids = new Set(requesting.map(({ action }) => action.id));
+  const { actions } = ids.size === 0 ? graph : withoutOptionalWaits(graph, ids, replica);
+  const awaitedCount = ({ action: { id } }: Expectation): number => {
+    if (ids.size === 0) return 0;
+    const earlier = withPredecessors(actions, [actions[id]!]);
+    return [...ids].filter((other) => other !== id && earlier.has(other)).length;
+  };
+  const rankOf = ({ isOwner, request }: Expectation): number => {
+    if (isOwner) return 0;
+    return request === undefined ? 2 : 1;
+  };
+  return expectations
+    .map((one) => ({ one, awaited: awaitedCount(one), rank: rankOf(one) }))
+    .toSorted((a, b) => a.awaited - b.awaited || a.rank - b.rank)
+    .map(({ one }) => one);
+}
