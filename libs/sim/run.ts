@@ -168,9 +168,10 @@ function chooseSite(): Exclude<ScenarioOptions["site"], undefined> {
   if (stored !== null) return stored.site;
   const needed = mutation === null ? true : (faultOf(mutation).sites ?? "groups");
   if (values["lying-scheduler"] || needed === "lying") return "lying";
-  const workload = oneOf("--workload", values.workload, ["sites", "pairs", "groups"]) ?? needed;
+  const workload =
+    oneOf("--workload", values.workload, ["sites", "pairs", "disks", "groups"]) ?? needed;
   if (workload === "groups") return null;
-  if (workload === "pairs") return "pairs";
+  if (workload === "pairs" || workload === "disks") return workload;
   const given = Object.entries(values).filter(([, value]) => value !== false);
   return given.every(([name]) => GENERAL_OPTIONS.has(name)) ? "random" : "with-faults";
 }

@@ -26,6 +26,7 @@ import type { Standing } from "./matrix/judge.ts";
 import type { FaultId } from "./matrix/table.ts";
 import { calmWorld, runCalmly } from "./sites/calm-run.ts";
 import { drawLyingSite } from "./sites/draw-lying-site.ts";
+import { drawDiskSite, isDiskSeed } from "./sites/draw-disk-site.ts";
 import { drawPairedSite, isPairedSeed } from "./sites/draw-paired-site.ts";
 import { drawCalmSite, drawSite } from "./sites/draw-site.ts";
 import type { OutageCounts } from "./sites/judge/outage-judge.ts";
@@ -68,10 +69,11 @@ export interface ScenarioOptions {
   readonly mutation?: Mutation | null;
   /**
    * The site to run. `random` draws one, and leaves out the random faults in two runs of three;
-   * `with-faults` never does. `pairs` draws servers in pairs, as `random` sometimes does. Runs that
-   * expect a fixed outcome have no site. `lying` draws one whose scheduler lies. Default: none.
+   * `with-faults` never does. `pairs` draws servers in pairs and `disks` servers with disks, as
+   * `random` sometimes does. Runs that expect a fixed outcome have no site. `lying` draws one whose
+   * scheduler lies. Default: none.
    */
-  readonly site?: Site | "random" | "with-faults" | "pairs" | "lying" | null;
+  readonly site?: Site | "random" | "with-faults" | "pairs" | "disks" | "lying" | null;
   /** The fault profile. If null, the profile is chosen at random from the seed. */
   readonly profile?: Profile | null;
   /** Whether nodes must be unfenced. Default: no. */
@@ -188,6 +190,8 @@ function chooseSite({ seed, site = null, twoNodes, nodes }: ScenarioOptions): Si
   const size = twoNodes === true ? 2 : nodes;
   if (site === "pairs" || (site === "random" && size === undefined && isPairedSeed(seed)))
     return drawPairedSite(seed, nodes);
+  if (site === "disks" || (site === "random" && size === undefined && isDiskSeed(seed)))
+    return drawDiskSite(seed, size);
   if (site === "lying") return drawLyingSite(seed, size);
   if (site === "random") return drawCalmSite(seed, size);
   return site === "with-faults" ? null : site;

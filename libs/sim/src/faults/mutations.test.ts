@@ -294,6 +294,7 @@ const FOUND = [
   { mutation: "grants-ignored", seed: 45, want: /^site: one copy too many/ },
   { mutation: "copies-unchecked", seed: 1, want: /^site: one (copy|promotion) too many/ },
   { mutation: "users-unchecked", seed: 4, want: /^site: under a user/ },
+  { mutation: "disks-unchecked", seed: 22, want: /^site: a disk is mounted twice/ },
   { mutation: "definitions-forgotten", seed: 19, want: /^site: under a user/ },
   { mutation: "maintenance-not-probed", seed: 23, want: /^site: one copy too many/ },
   { mutation: "former-holder-not-stopped", seed: 29, want: /before the stop of its former holder/ },

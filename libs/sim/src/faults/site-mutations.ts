@@ -1,5 +1,5 @@
 /** The deliberate bugs that only the commands of a site expose. */
-import { Interlock } from "@quorate/interlock";
+import { DiskRule, Interlock } from "@quorate/interlock";
 import { GRAPH_PASSES, Grants } from "@quorate/policy-engine";
 import type { Command, Replica } from "@quorate/replica";
 import { type Undo, replace, together } from "./patch-methods.ts";
@@ -12,7 +12,8 @@ export type SiteMutation =
   | "deletion-unordered"
   | "grants-ignored"
   | "copies-unchecked"
-  | "users-unchecked";
+  | "users-unchecked"
+  | "disks-unchecked";
 
 interface SiteFault {
   readonly fault: string;
@@ -66,6 +67,11 @@ export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
     ...OF_LIES,
     fault: "the interlock allows a stop or demotion under a user",
     patch: () => replace(Interlock, "checkUsers", () => () => null),
+  },
+  "disks-unchecked": {
+    ...OF_SITES,
+    fault: "the interlock lets two resources mount one file system",
+    patch: () => replace(DiskRule, "check", () => () => null),
   },
 };
 

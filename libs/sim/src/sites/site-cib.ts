@@ -24,7 +24,8 @@ function resourceXml(resource: SiteResource): string {
   if ("agent" in resource) {
     const agent = `class="ocf" provider="${PROVIDER}" type="${resource.agent}"`;
     const operations = `<operations>${operationsXml(resource)}</operations>`;
-    return `<primitive id="${id}" ${agent}>${metaXml(id, meta)}${operations}</primitive>`;
+    const parameters = setXml("instance_attributes", `${id}-parameters`, resource.parameters);
+    return `<primitive id="${id}" ${agent}>${parameters}${metaXml(id, meta)}${operations}</primitive>`;
   }
   const { kind, members } = resource;
   return `<${kind} id="${id}">${metaXml(id, meta)}${members.map(resourceXml).join("")}</${kind}>`;
@@ -45,8 +46,12 @@ function operationsXml({ id, agent, onFail = {} }: SitePrimitive): string {
 }
 
 function metaXml(owner: string, pairs: Pairs): string {
-  const inner = pairsXml(`${owner}-meta`, pairs);
-  return inner === "" ? "" : `<meta_attributes id="${owner}-meta">${inner}</meta_attributes>`;
+  return setXml("meta_attributes", `${owner}-meta`, pairs);
+}
+
+function setXml(name: string, id: string, pairs: Pairs = {}): string {
+  const inner = pairsXml(id, pairs);
+  return inner === "" ? "" : `<${name} id="${id}">${inner}</${name}>`;
 }
 
 function pairsXml(set: string, pairs: Pairs): string {

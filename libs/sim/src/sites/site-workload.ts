@@ -20,6 +20,7 @@ import { NodeExchange } from "./node-exchange.ts";
 import { watchOutages } from "./outage-watch.ts";
 import { SiteAgents } from "./site-agents.ts";
 import { PROVIDER } from "./site-cib.ts";
+import { SiteDisks } from "./site-disks.ts";
 import { QUICK_MS, type Site, primitivesOf } from "./site.ts";
 import { STEPS } from "./steps.ts";
 import { NodeTerminal } from "./terminal.ts";
@@ -43,6 +44,7 @@ export class SiteWorkload implements Workload {
   readonly #world: World;
   readonly #site: Site;
   readonly #agents: SiteAgents;
+  readonly #disks: SiteDisks;
   readonly #hands: ManualWork;
   readonly #exchange: NodeExchange;
   /** The node that `home:ID` stands for, from its first mention on. */
@@ -95,6 +97,7 @@ export class SiteWorkload implements Workload {
       replica: () => this.#leader?.replica,
     });
     this.#agents = new SiteAgents(world, this.judge, site);
+    this.#disks = new SiteDisks(world, site);
     const { judge } = this;
     const { processes, faults } = this.#agents;
     const dcWork = (): DcWork | null =>
@@ -132,7 +135,9 @@ export class SiteWorkload implements Workload {
   beginAgent(node: Machine, operation: Operation): AgentWork | null {
     if (operation.agent.provider !== PROVIDER) return null;
     const orderedAtMs = this.#orderedAtMs.get(operation.transitionKey) ?? null;
-    return this.#agents.begin(node, operation, orderedAtMs);
+    return this.#disks.begin(node, operation, () =>
+      this.#agents.begin(node, operation, orderedAtMs),
+    );
   }
 
   onOrder({ transitionKey, resource, meta }: Operation): void {
@@ -264,6 +269,7 @@ export class SiteWorkload implements Workload {
     const cleansUp = isImpatient || this.judge.isQuiet;
     const primitives = new Set(cleansUp ? this.judge.rules.primitives.keys() : []);
     const lines = [...leftoverSettings(replica), ...leftoverFailures(replica, primitives)];
+    lines.push(...this.#disks.leftovers(configurationOf(replica.cib.root)));
     if (isImpatient) lines.push(...leftoverDeletions(replica));
     return lines.filter((line) => this.#ownsNodes || !line.startsWith("node-start"));
   }
@@ -287,6 +293,7 @@ export class SiteWorkload implements Workload {
       agents: this.#agents,
       hands: this.#hands,
       exchange: this.#exchange,
+      disks: this.#disks,
       configurations: this.#configurations,
     };
     step.perform(new NodeTerminal(surroundings, node), ...words);

@@ -35,8 +35,8 @@ export interface StoredScenario {
 
 export type SiteResource = SitePrimitive | SiteCollective;
 
-/** site-agents.ts says how each behaves. */
-export type AgentType = "Service" | "Disk" | "Database" | "Guest" | "Ping";
+/** site-agents.ts and site-disks.ts say how each behaves. */
+export type AgentType = "Service" | "Disk" | "Database" | "Guest" | "Ping" | "Filesystem";
 
 export interface SitePrimitive {
   readonly id: string;
@@ -47,6 +47,7 @@ export interface SitePrimitive {
   readonly checkMs?: number;
   /** Default: the agent rejects a mistyped value in every action. */
   readonly validatesOnlyInStart?: boolean;
+  readonly parameters?: Pairs;
   readonly meta?: Pairs;
   /** `on-fail` by the name of the operation. */
   readonly onFail?: Pairs;

@@ -7,6 +7,7 @@ import type { World } from "../world.ts";
 import type { ManualWork } from "./manual-work.ts";
 import type { NodeExchange } from "./node-exchange.ts";
 import type { SiteAgents } from "./site-agents.ts";
+import type { SiteDisks } from "./site-disks.ts";
 
 /** A kind of id, or a list of words. `two-tops` is two top-level resources, in their order. */
 export type Argument = "node" | "top" | "resource" | "primitive" | "two-tops" | readonly string[];
@@ -20,6 +21,7 @@ export interface Terminal {
   readonly agents: Pick<SiteAgents, "onCleanedUp" | "onSeenStopped" | "faults" | "onCrashLoop">;
   readonly hands: ManualWork;
   readonly exchange: NodeExchange;
+  readonly disks: SiteDisks;
   readonly replica: Replica;
   /** Every configuration of the site so far, oldest first. */
   readonly configurations: readonly XmlElement[];

@@ -2,6 +2,7 @@ import { listedCalls } from "@quorate/access";
 import { expect, test } from "vitest";
 import { AgentFaults } from "./agent-faults.ts";
 import { calmWorld } from "./calm-run.ts";
+import { drawDiskSite } from "./draw-disk-site.ts";
 import { drawPairedSite } from "./draw-paired-site.ts";
 import { drawSite } from "./draw-site.ts";
 import type { Terminal } from "./step.ts";
@@ -38,8 +39,13 @@ const LINES = Array.from({ length: 600 }, (_, seed) =>
 const IDLE = new Proxy({}, { get: () => () => {} });
 
 test("every step is drawn", () => {
-  const paired = Array.from({ length: 50 }, (_, seed) => drawPairedSite(seed).script).flat();
-  const names = [...LINES.map(([name]) => name), ...paired.map((line) => line.split(" ")[1])];
+  const special = Array.from({ length: 50 }, (_, seed) => [
+    drawPairedSite(seed),
+    drawDiskSite(seed),
+  ])
+    .flat()
+    .flatMap(({ script }) => script);
+  const names = [...LINES.map(([name]) => name), ...special.map((line) => line.split(" ")[1])];
   expect(new Set(names)).toEqual(new Set(Object.keys(STEPS)));
 });
 
@@ -65,6 +71,7 @@ test("every kind of intent is drawn", () => {
     },
     hands: IDLE,
     exchange: IDLE,
+    disks: IDLE,
     configurations: [],
     replace() {},
     restart() {},

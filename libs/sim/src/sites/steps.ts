@@ -1,6 +1,7 @@
 /** Every kind of line in a site's script. steps.test.ts checks that no changing call is missing. */
 import type { Intent } from "@quorate/operations";
 import { CLUSTER_STEPS } from "./cluster-steps.ts";
+import { DISK_STEPS } from "./disk-steps.ts";
 import { DOCUMENT_STEPS } from "./document-steps.ts";
 import { FALLIBLE_STEPS } from "./fallible-steps.ts";
 import { MISHAPS } from "./mishaps.ts";
@@ -15,6 +16,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   ...FALLIBLE_STEPS,
   ...MISHAPS,
   ...PAIR_STEPS,
+  ...DISK_STEPS,
 };
 
 /** A new intent fails the type check until it is listed, and the test until it is drawn. */

@@ -68,7 +68,7 @@ const COMMAND_MS_MAX = 60_000;
 /** The dependencies that all terminals of a site share. */
 export interface Surroundings extends Pick<
   Terminal,
-  "world" | "hands" | "exchange" | "configurations"
+  "world" | "hands" | "exchange" | "disks" | "configurations"
 > {
   readonly agents: SiteAgents;
 }
@@ -78,6 +78,7 @@ export class NodeTerminal implements Terminal {
   readonly agents: SiteAgents;
   readonly hands: Terminal["hands"];
   readonly exchange: Terminal["exchange"];
+  readonly disks: Terminal["disks"];
   readonly replica: Replica;
   readonly configurations: readonly XmlElement[];
   readonly #node: SimNode;
@@ -86,11 +87,15 @@ export class NodeTerminal implements Terminal {
   #author = "root";
 
   /** The node's policy-engine must be running. */
-  constructor({ world, agents, hands, exchange, configurations }: Surroundings, node: SimNode) {
+  constructor(
+    { world, agents, hands, exchange, disks, configurations }: Surroundings,
+    node: SimNode,
+  ) {
     this.world = world;
     this.agents = agents;
     this.hands = hands;
     this.exchange = exchange;
+    this.disks = disks;
     this.replica = node.engine!.replica;
     this.configurations = configurations;
     this.#node = node;
