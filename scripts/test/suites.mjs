@@ -232,7 +232,8 @@ const SYSTEM = [
     "services",
   ]),
   clusters("local-liveness", "hung and killed services, and a full /run", 120, ["local-liveness"]),
-  clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", 200, [
+  clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", 260, [
+    "disks",
     "drbd-handlers",
     "first-cluster",
     "large-cib",
