@@ -4,6 +4,7 @@ export {
   changedResources,
   definitionsOf,
   resourcesOf,
+  templateOf,
 } from "./check/agent-warnings.ts";
 export type { AgentFacts, FactsOf } from "./check/agent-warnings.ts";
 export {

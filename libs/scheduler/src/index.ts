@@ -63,6 +63,7 @@ export { asFreshCluster, fullNodes } from "./fresh-cluster.ts";
 export { NO_INJECTION, inject, modificationText } from "./inject-events.ts";
 export type { Injection, Modification, OperationSpec } from "./inject-events.ts";
 export { lossScopes } from "./loss-scopes.ts";
+export { type PermittedNodes, permittedNodes } from "./permitted-nodes.ts";
 export { explainOutage, nodesOf, placementsOf, simulateLoss } from "./node-loss.ts";
 export type { Exclusion, Loss, LossOutcome, Move, Outage, Placements } from "./node-loss.ts";
 export { withoutNegativeProbes } from "./without-probes.ts";

@@ -1,0 +1,126 @@
+/** Lists the resources that mount a disk, from the configuration alone. Pure. */
+import {
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  configurationOf,
+  descendants,
+  parseBoolean,
+  setsByPrecedence,
+  templateOf,
+  withChildren,
+} from "@quorate/cib";
+import { type DiskName, diskName } from "./disk-name.ts";
+import { type Access, accessOf, isReadOnly, subvolumeOf } from "./mount-access.ts";
+
+export interface Mount {
+  readonly id: string;
+  /** The parameter as it was written. */
+  readonly device: string;
+  readonly disk: DiskName;
+  readonly access: Access;
+  readonly subvolume: string;
+  readonly isEnabled: boolean;
+  /** True if the resource declares that other disks have its UUID. */
+  readonly isCopy: boolean;
+  /** The clone that runs the resource more than once, if any. */
+  readonly clone: string | null;
+  /** True if the agents let a clone start, because it is read-only or has a disk on each node. */
+  readonly allowsClone: boolean;
+}
+
+/** Returns "" for a setting that is absent, and null if a rule decides it. */
+type Lookup = (name: string) => string | null;
+type Resolve = (element: XmlElement) => XmlElement;
+
+const AGENTS: ReadonlySet<string | null> = new Set(["Filesystem", "Filesystem-qla-monitor"]);
+/** A bundle is left out, because its paths are those of a container. */
+const PARENTS: ReadonlySet<string> = new Set(["group", "clone", "master"]);
+
+/** In CIB order. A resource whose device depends on a rule is left out. */
+export function configuredMounts(root: XmlElement): readonly Mount[] {
+  const configuration = configurationOf(root);
+  const defaults = children(configuration, "rsc_defaults");
+  const resolve = resolver(configuration);
+  const mountsIn = (element: XmlElement, parents: readonly XmlElement[]): readonly Mount[] => {
+    if (PARENTS.has(element.name))
+      return element.children.flatMap((inner) => mountsIn(inner, [element, ...parents]));
+    if (element.name !== "primitive") return [];
+    const template = templateOf(root, element);
+    if (!isFileSystem(template ?? element)) return [];
+    const own = withChildren(element, [...(template?.children ?? []), ...element.children]);
+    const mount = mountOf([own, ...parents, ...defaults], resolve);
+    return mount === null ? [] : [mount];
+  };
+  return (child(configuration, "resources")?.children ?? []).flatMap((one) => mountsIn(one, []));
+}
+
+function isFileSystem(definition: XmlElement): boolean {
+  return attribute(definition, "class") === "ocf" && AGENTS.has(attribute(definition, "type"));
+}
+
+/** `owners` are the primitive and the elements from which it inherits, nearest first. */
+function mountOf(owners: readonly XmlElement[], resolve: Resolve): Mount | null {
+  const parameter = lookup(owners, "instance_attributes", resolve);
+  const device = parameter("device") ?? "";
+  const disk = diskName(device);
+  if (disk === null) return null;
+  const [fstype, text, runFsck] = [
+    parameter("fstype"),
+    parameter("options"),
+    parameter("run_fsck"),
+  ];
+  const options = (text ?? "").split(",").map((option) => option.trim());
+  const isRuled = fstype === null || text === null || runFsck === null;
+  const access = isRuled ? "unknown" : accessOf({ fstype, options, runFsck });
+  if (access === null) return null;
+  const role = lookup(owners, "meta_attributes", resolve)("target-role");
+  const clone = owners.find(({ name }) => name === "clone" || name === "master");
+  const cloneMax = clone && lookup([clone], "meta_attributes", resolve)("clone-max");
+  const mayBeTrue = (value: string | null): boolean =>
+    value === null || parseBoolean(value) === true;
+  return {
+    id: attribute(owners[0]!, "id") ?? "",
+    device,
+    disk,
+    access,
+    subvolume: subvolumeOf(options),
+    isEnabled: role?.toLowerCase() !== "stopped",
+    isCopy: disk.kind !== "wwid" && mayBeTrue(parameter("uuid_is_shared")),
+    clone: clone && cloneMax !== "0" && cloneMax !== "1" ? attribute(clone, "id") : null,
+    allowsClone: mayBeTrue(parameter("force_clones")) || isReadOnly(options),
+  };
+}
+
+function lookup(owners: readonly XmlElement[], kind: string, resolve: Resolve): Lookup {
+  const values = new Map<string | null, string | null>();
+  for (const owner of owners) {
+    const resolved = withChildren(owner, children(owner, kind).map(resolve));
+    for (const set of setsByPrecedence(resolved, kind)) {
+      for (const pair of children(set, "nvpair")) {
+        const name = attribute(pair, "name") ?? attribute(resolve(pair), "name");
+        const value = attribute(pair, "value") ?? attribute(resolve(pair), "value");
+        if (value?.toLowerCase() === "#default") values.delete(name);
+        else if (value !== null && !values.has(name))
+          values.set(name, child(set, "rule") === null ? value : null);
+      }
+    }
+  }
+  return (name) => (values.has(name) ? (values.get(name) ?? null) : "");
+}
+
+/** Follows `id-ref`. The index is built on first use, because most documents have none. */
+function resolver(configuration: XmlElement): Resolve {
+  let byId: ReadonlyMap<string | null, XmlElement> | undefined;
+  return (element) => {
+    const reference = attribute(element, "id-ref");
+    if (reference === null) return element;
+    byId ??= new Map(
+      [...descendants(configuration)]
+        .filter(({ name }) => name === "nvpair" || name.endsWith("_attributes"))
+        .map((one) => [attribute(one, "id"), one]),
+    );
+    return byId.get(reference) ?? element;
+  };
+}
