@@ -32,6 +32,8 @@ export interface ApplyRequest {
   readonly name?: string;
   readonly prune?: boolean;
   readonly allowRestart?: boolean;
+  /** Accepts a text that gives two resources one disk. */
+  readonly force?: boolean;
   readonly dryRun?: boolean;
   readonly expected?: CibVersion;
   readonly reviewed?: CibVersion;
@@ -56,6 +58,8 @@ export type IntentData = { readonly kind: string } | Readonly<Record<string, unk
 export interface PerformRequest {
   readonly intents: readonly IntentData[];
   readonly refuses?: "mistakes" | "rejected" | "nothing" | "unchecked";
+  /** Refuses a change that certainly gives two resources one disk, as `mistakes` does anyway. */
+  readonly refusesDoubleMounts?: boolean;
   readonly dryRun?: boolean;
   readonly by: string;
 }

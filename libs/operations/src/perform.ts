@@ -8,6 +8,7 @@ import {
   type Cib,
   type CibOperation,
   type CibVersion,
+  type DocumentPair,
   SCHEMA_NAME,
   type Upgraded,
   type XmlElement,
@@ -42,6 +43,8 @@ export interface ChangeRequest {
    * They must work in an emergency, so they run no agent and do not conflict with other changes.
    */
   readonly refuses: "mistakes" | "rejected" | "nothing" | "unchecked";
+  /** Refuses a change that certainly mounts a disk twice, as `mistakes` does anyway. */
+  readonly refusesDoubleMounts?: boolean;
   readonly dryRun: boolean;
   readonly planner?: Planner;
 }
@@ -55,7 +58,7 @@ export interface Planner {
 
 export interface Finding extends Issue {
   /** Present if the warning is a likely mistake in the input, and not just a consequence. */
-  readonly mistake?: "written" | "rejected";
+  readonly mistake?: "written" | "rejected" | "double-mount";
 }
 
 export interface Prepared extends Plan {
@@ -91,6 +94,8 @@ export interface ChangeHost {
   advise(definitions: readonly XmlElement[], unadvised: () => Plan): Promise<Advice>;
   /** Finds the nodes that cannot be fenced. Routine changes get this check too. */
   fencingWarnings(root: XmlElement): readonly Issue[];
+  /** Finds the disks that a change newly gives to two resources. It takes whole, valid CIBs. */
+  doubleMounts(change: DocumentPair): readonly { message: string; isCertain: boolean }[];
   /** Returns the problems that the plan introduces. Fails if the user may not make the change. */
   review(before: XmlElement, plan: Plan, dryRun: boolean): Promise<readonly Finding[]>;
   /**
@@ -112,6 +117,15 @@ export interface ChangeDetails extends Pick<Plan, "pairs" | "moves" | "cleared">
 
 /** An attempt fails if another client modifies the CIB between the read and the write. */
 export const ATTEMPTS_MAX = 10;
+
+/** These intents give no resource a disk, so an emergency need not wait for that check. */
+const WITHOUT_DISKS: ReadonlySet<Intent["kind"]> = new Set([
+  "move",
+  "ban",
+  "clear",
+  "node",
+  "property",
+]);
 
 /**
  * `beforeStoring` sees each attempt's plan, and may throw to prevent it.
@@ -156,22 +170,27 @@ export function enablesTwoNode(before: XmlElement, after: XmlElement): boolean {
   return !clusterValue(makeCib(before), "two-node") && clusterValue(makeCib(after), "two-node");
 }
 
-function prepareUnchecked(before: Cib, { intents }: ChangeRequest, host: ChangeHost): Prepared {
+function prepareUnchecked(before: Cib, request: ChangeRequest, host: ChangeHost): Prepared {
+  const { intents } = request;
   const planned = plan(edit(before.root, intents, host.factsOf(before)), () => null);
   // Disabling a fence device or its group may leave a node that cannot be fenced
   const known = new Set(host.fencingWarnings(before.root).map(({ message }) => message));
   const ofFencing = host.fencingWarnings(planned.root).filter(({ message }) => !known.has(message));
   const warnings = [...metaMistakes(planned.pairs), ...planned.warnings];
-  const issues = [...warnings.map(warningOf), ...ofFencing];
+  const ofDisks = intents.every(({ kind }) => WITHOUT_DISKS.has(kind))
+    ? []
+    : diskFindings(host, { before: before.root, after: planned.root });
+  const issues = judged([...warnings.map(warningOf), ...ofFencing, ...ofDisks], request);
   return { ...planned, before, summary: changesBetween(before.root, planned.root), issues };
 }
 
 /** The result is stored as a whole, so that exactly what was validated takes effect. */
 export async function prepareChecked(
   before: Cib,
-  { intents, refuses, dryRun }: ChangeRequest,
-  host: Pick<ChangeHost, "factsOf" | "advise" | "review">,
+  request: ChangeRequest,
+  host: Pick<ChangeHost, "factsOf" | "advise" | "review" | "doubleMounts">,
 ): Promise<Prepared> {
+  const { intents, dryRun } = request;
   const old = withoutPlaces(before.root);
   const edited = edit(old, intents, host.factsOf(before));
   const unadvised = (): Plan => asDocument(old, plan(edited)).planned;
@@ -182,12 +201,34 @@ export async function prepareChecked(
     ...planned.warnings.map(warningOf),
     ...(await host.review(old, planned, dryRun)),
   ];
-  const issues = found.map(({ mistake, ...issue }): Issue => {
-    const isRefused = refuses === "mistakes" ? mistake !== undefined : refuses === mistake;
-    return isRefused ? { ...issue, severity: "error" } : issue;
-  });
+  const ofDisks = found.some(isError)
+    ? []
+    : diskFindings(host, { before: old, after: planned.root });
+  return { ...planned, before, summary, issues: judged([...found, ...ofDisks], request) };
+}
+
+function diskFindings(host: Pick<ChangeHost, "doubleMounts">, change: DocumentPair): Finding[] {
+  return host
+    .doubleMounts(change)
+    .map(({ message, isCertain }) =>
+      isCertain ? { ...warningOf(message), mistake: "double-mount" } : warningOf(message),
+    );
+}
+
+/**
+ * Returns the findings as warnings.
+ * @throws ChangeRefused if there is an error, or a mistake that the request refuses
+ */
+function judged(found: readonly Finding[], request: ChangeRequest): readonly Issue[] {
+  const { refuses, refusesDoubleMounts = false } = request;
+  const isRefused = (mistake: Finding["mistake"]): boolean =>
+    (refuses === "mistakes" ? mistake !== undefined : refuses === mistake) ||
+    (refusesDoubleMounts && mistake === "double-mount");
+  const issues = found.map(({ mistake, ...issue }): Issue =>
+    isRefused(mistake) ? { ...issue, severity: "error" } : issue,
+  );
   if (issues.some(isError)) throw new ChangeRefused(issues, !found.some(isError));
-  return { ...planned, before, summary, issues };
+  return issues;
 }
 
 /** Makes a plan replace the whole document, in its current form. `notes` tell of conversions. */

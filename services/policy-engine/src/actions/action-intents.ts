@@ -26,7 +26,8 @@ const CHECKED_KINDS: ReadonlySet<string> = new Set(["create", "update", "intents
 export function requestOf(action: ActionFields, nowMs: number): Omit<ChangeRequest, "dryRun"> {
   const ifChecked = action.force ? "nothing" : "mistakes";
   const refuses = CHECKED_KINDS.has(action.kind) ? ifChecked : "unchecked";
-  return { intents: intentsOf(action, nowMs), refuses };
+  const refusesDoubleMounts = action.kind === "enable" && !action.force;
+  return { intents: intentsOf(action, nowMs), refuses, refusesDoubleMounts };
 }
 
 /** @throws QuorateError QUORATE_USAGE */

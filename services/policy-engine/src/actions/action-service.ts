@@ -94,7 +94,8 @@ export function createActionService(parts: ActionParts): RpcService {
       return { document, statuses: [{ kind: "fenceConfirmed", target: required(action, "node") }] };
     if (kind === "revert") {
       const masks = isRestricted(replica.cib, host.caller) ? agentSecrets : null;
-      return planRevert(replica, cibVersionFromProto(required(action, "version")), masks);
+      const version = cibVersionFromProto(required(action, "version"));
+      return planRevert(replica, version, masks, clock.wallMs());
     }
     const request = { ...requestOf(action, clock.wallMs()), dryRun: true };
     const planned = await performChange(request, { ...host, read: async () => cib });

@@ -100,7 +100,8 @@ function planning(
 ): Planning {
   const { text, prune, allowRestart, dryRun } = request;
   const name = request.name ?? "the text";
-  const job = { text, name, prune, allowRestart, dryRun, caller, agents: agentEnvironment(config) };
+  const options = { prune, allowRestart, force: request.force === true, dryRun };
+  const job = { text, name, ...options, caller, agents: agentEnvironment(config) };
   return async (cib, intents) => {
     const { root } = editableInput({ ...engine.replica, cib });
     const input = makeCib(withSection(root, configurationOf(cib.root)));

@@ -17,6 +17,7 @@ import {
   touchedPart,
 } from "@quorate/cib";
 import { INTERLOCK_LEVEL, QuorateError, SECRET_MASK } from "@quorate/core";
+import { doubleMounts } from "@quorate/health";
 import type { ChangeHost, LiveCluster } from "@quorate/operations";
 import { type PlannedChange, withoutPrivateAttributes } from "@quorate/policy-engine";
 import type { QuorateConfig } from "@quorate/runtime";
@@ -135,6 +136,7 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
       );
     },
     fencingWarnings: (root) => fencingWarnings(root, undefined, witnesses()),
+    doubleMounts: (change) => doubleMounts(change, clock.wallMs()),
     async review(before, plan, dryRun) {
       if (plan.changes.length === 0) return [];
       // Agents run with the new parameters, so the caller must be allowed to set them

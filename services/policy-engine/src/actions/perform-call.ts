@@ -37,7 +37,9 @@ export async function perform(
   const local = { read: () => host.readable(editableInput(parts.engine.replica)) };
   let done: Performed;
   try {
-    done = await performChange({ intents, refuses, dryRun }, dryRun ? { ...host, ...local } : host);
+    const refusesDoubleMounts = request.refusesDoubleMounts === true;
+    const change = { intents, refuses, refusesDoubleMounts, dryRun };
+    done = await performChange(change, dryRun ? { ...host, ...local } : host);
   } catch (error) {
     throw error instanceof ChangeRefused ? error.toRemote() : error;
   }

@@ -12,6 +12,7 @@ import {
 import { type Issue, QuorateError, SECRET_MASK } from "@quorate/core";
 import { readStatements } from "@quorate/dialects";
 import { fenceableNodes } from "@quorate/fencing-gateway";
+import { doubleMounts } from "@quorate/health";
 import {
   ChangeRefused,
   type Facts,
@@ -39,6 +40,7 @@ export interface ApplicationJob {
   readonly intents: readonly Intent[];
   readonly prune: boolean;
   readonly allowRestart: boolean;
+  readonly force: boolean;
   readonly dryRun: boolean;
   readonly caller: Caller;
   readonly agents: AgentEnvironment;
@@ -88,6 +90,8 @@ export async function planApplication(
   const predicted = predictApplication({ ...change, after: stored }, nowMs);
   const fenceable = fenceableNodes(after);
   const unfenceable = fenceableNodes(cib.root).filter((node) => !fenceable.includes(node));
+  const disks = doubleMounts(change, nowMs);
+  const refused = job.force ? [] : disks.filter(({ isCertain }) => isCertain);
   const obstacles = [
     ...about(
       unfenceable,
@@ -97,6 +101,7 @@ export async function planApplication(
       ? ["you would no longer be an administrator. Add your acl_target to the file"]
       : []),
     ...removalObstacles(change, facts),
+    ...refused.map(({ message }) => `${message}. To accept that, use --force`),
     ...about(
       job.prune ? [] : removedDefinitions(change),
       (titles) => `the file lacks ${titles}. To delete that, use --prune`,
@@ -111,7 +116,12 @@ export async function planApplication(
     summary,
     actions: predicted.actions,
     kept,
-    warnings: [...warnings, ...survivors.warnings, ...predicted.warnings],
+    warnings: [
+      ...warnings,
+      ...disks.filter((one) => !refused.includes(one)).map(({ message }) => message),
+      ...survivors.warnings,
+      ...predicted.warnings,
+    ],
     obstacles,
   };
 }
@@ -130,6 +140,8 @@ async function prepare(
       {
         factsOf: () => facts,
         advise: async (definitions) => (await askAgents(environment, definitions)).advice,
+        // The caller reports these, because a refusal must come with the differences
+        doubleMounts: () => [],
         async review(before, { root: after, changes }, dryRun) {
           if (changes.length === 0) return [];
           for (const { xml } of changes) requireLoadableSize(xml);

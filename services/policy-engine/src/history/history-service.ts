@@ -104,7 +104,8 @@ export function createHistoryService(parts: HistoryServiceParts): RpcService {
     await requests.ask((requestId) => ({ kind: "read", requestId }));
     const { cib } = replica;
     if (request.expected) requireCurrent(cibVersionFromProto(request.expected), cib.version);
-    const { document, changes, warnings } = await planRevert(replica, version, secretsFor(call));
+    const planned = await planRevert(replica, version, secretsFor(call), parts.clock.wallMs());
+    const { document, changes, warnings } = planned;
     const who = { by: request.by, caller: callerOf(call) };
     if (changes.length > 0) await changeCib(replaceOperation(document), who);
     return {

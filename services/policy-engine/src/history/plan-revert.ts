@@ -9,6 +9,7 @@ import {
   revertedDocument,
 } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
+import { doubleMountWarnings } from "@quorate/health";
 import { type KeptState, keepLiveState } from "@quorate/operations";
 import { type Replica, configurationAt } from "@quorate/replica";
 import type { AgentSecrets } from "../node/agent-secrets.ts";
@@ -19,6 +20,7 @@ export async function planRevert(
   replica: Replica,
   version: CibVersion,
   agentSecrets: AgentSecrets | null,
+  nowMs: number,
 ): Promise<{
   readonly document: XmlElement;
   readonly changes: readonly ConfigChange[];
@@ -33,7 +35,12 @@ export async function planRevert(
     const message = "this revert changes a secret, which only administrators may do";
     throw new QuorateError("QUORATE_FORBIDDEN", message);
   }
-  return { document: await masked(document, agentSecrets), changes, warnings };
+  const ofDisks = doubleMountWarnings({ before: cib.root, after: document }, nowMs);
+  return {
+    document: await masked(document, agentSecrets),
+    changes,
+    warnings: [...warnings, ...ofDisks],
+  };
 }
 
 export function revertedTo(replica: Replica, version: CibVersion): KeptState {

@@ -33,6 +33,7 @@ import {
 } from "@quorate/operations";
 import { type ClusterState, readState } from "@quorate/scheduler";
 import { fencingWarnings } from "@quorate/fencing-gateway";
+import { doubleMounts } from "@quorate/health";
 import { sleep } from "@quorate/runtime/timer";
 import type { Target } from "./cib-target.ts";
 import { hasNode } from "./planned-by-command.ts";
@@ -52,6 +53,7 @@ export function localHost(
     factsOf: (cib) => factsOf(cli, cib),
     advise: async (definitions) => (await askAgents(environment, definitions)).advice,
     fencingWarnings,
+    doubleMounts: (change) => doubleMounts(change, environment.wallMs()),
     async review(before, { root: after, changes }, dryRun) {
       if (isLive) for (const { xml } of changes) requireLoadableSize(xml);
       const part = touchedPart({ before, after });

@@ -41,14 +41,20 @@ const REFUSALS: ReadonlySet<QuorateErrorCode> = new Set([
   "QUORATE_CIB_INVALID",
 ]);
 
-/** Makes a routine change, such as a move, and prints its warnings. Default target: the cluster. */
+interface RoutineOptions extends Pick<ChangeRequest, "refusesDoubleMounts"> {
+  /** Default: the cluster. */
+  readonly target?: Target;
+}
+
+/** Makes a routine change, such as a move, and prints its warnings. */
 export async function performRoutine(
   cli: Cli,
   intents: readonly Intent[],
-  given?: Target,
+  { target: given, refusesDoubleMounts = false }: RoutineOptions = {},
 ): Promise<ChangeReport & { readonly holds: readonly Finding[] }> {
   const target = given ?? { client: await cli.client(), file: null };
-  const report = await perform(cli, target, { intents, refuses: "unchecked", dryRun: false });
+  const request = { intents, refuses: "unchecked", refusesDoubleMounts, dryRun: false } as const;
+  const report = await perform(cli, target, request);
   for (const { message } of report.issues)
     cli.environment.writeError(`warning: ${visibleLine(message)}\n`);
   return { ...report, holds: await warnOfHolds(cli, target.client) };

@@ -24,6 +24,7 @@ interface ApplyOptions {
   readonly dryRun?: boolean;
   readonly prune?: boolean;
   readonly allowRestart?: boolean;
+  readonly force?: boolean;
   readonly ifVersion?: TypedVersion;
   readonly wait: number;
   readonly outputAs?: OutputAs;
@@ -39,6 +40,7 @@ export function addApplyCommand(program: Command, cli: Cli): void {
     .option("--dry-run", "change nothing; fail if the change would be refused")
     .option("--prune", "delete what the file lacks")
     .option("--allow-restart", "let resources stop, move or be demoted")
+    .option("--force", "let two resources have the same disk")
     .option(
       "--if-version <version>",
       "refuse unless this is still the current version",
@@ -82,6 +84,7 @@ async function apply(cli: Cli, file: string, options: ApplyOptions): Promise<num
     name,
     prune,
     allowRestart,
+    force: options.force === true,
     ...guard,
     waitSeconds: options.wait,
     by: cli.environment.user,

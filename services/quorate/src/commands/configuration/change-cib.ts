@@ -10,8 +10,9 @@ import {
   type Intent,
   StatementsRefused,
 } from "@quorate/operations";
-import { countText, issueLine, visibleLine } from "@quorate/terminal";
+import { countText, issueLine } from "@quorate/terminal";
 import { effectJson, effectLines } from "../../output/render-effect.ts";
+import { writeFindings } from "../../output/write-findings.ts";
 import type { Target } from "../../targets/cib-target.ts";
 import { type ChangeReport, perform } from "../../targets/perform-intents.ts";
 import { twoNodeWarnings } from "./two-node-warnings.ts";
@@ -106,14 +107,10 @@ function writeIssues(
   { name, typed }: ChangeOptions,
   { file }: Target,
 ): void {
+  if (typed !== undefined) return writeFindings(cli, issues);
   for (const issue of issues) {
     const isOfText = issue.place !== null || issue.path === "";
     const place = isOfText ? name : (file ?? "live CIB");
-    // Commands such as `resource create` have no input file, so print no line number
-    const line =
-      typed === undefined
-        ? issueLine(place, issue)
-        : visibleLine(`${issue.severity}: ${issue.message}`);
-    cli.environment.writeError(`${line}\n`);
+    cli.environment.writeError(`${issueLine(place, issue)}\n`);
   }
 }

@@ -8,10 +8,11 @@ import {
   addQueryAction,
   failedResources,
 } from "@quorate/cli";
-import { metaIntent } from "@quorate/operations";
+import { ChangeRefused, FORCE_ADVICE, metaIntent } from "@quorate/operations";
 import { renderResources } from "@quorate/status-view";
 import type { ResourceStatus } from "@quorate/wire";
 import type { Command } from "commander";
+import { writeFindings } from "../../output/write-findings.ts";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
 import {
   addCloneCommand,
@@ -28,6 +29,10 @@ import { performRoutine } from "../../targets/perform-intents.ts";
 import { addAcceptLossCommand } from "./accept-loss.ts";
 import { addConfirmStoppedCommand } from "./confirm-stopped.ts";
 
+interface ForceOption {
+  readonly force?: boolean;
+}
+
 export function addResourceCommands(program: Command, cli: Cli): void {
   const resource = program.command("resource").description("manage resources, groups and clones");
   addCreateCommand(resource, cli);
@@ -38,8 +43,11 @@ export function addResourceCommands(program: Command, cli: Cli): void {
   addCloneCommand(resource, cli, "promotable");
   const enable = resource
     .command("enable <resource>")
-    .description("allow a resource to run (target-role=Started)");
-  addChange(cli, enable, (on, id: string) => setMeta(on, id, "target-role", "Started"));
+    .description("allow a resource to run (target-role=Started)")
+    .option("--force", "enable it even if another resource has its disk");
+  addChange(cli, enable, (on, id: string, options: ForceOption) =>
+    setCheckedMeta(on, id, "target-role", "Started", options),
+  );
   const disable = resource
     .command("disable <resource>")
     .description("stop a resource and keep it stopped (target-role=Stopped)");
@@ -55,7 +63,7 @@ export function addResourceCommands(program: Command, cli: Cli): void {
   const set = resource
     .command("set-meta <resource> <name> <value>")
     .description("set a meta attribute, for example migration-threshold 3")
-    .option("--force", "store a value that the cluster cannot read");
+    .option("--force", "store a value that the cluster cannot read, or that mounts a disk twice");
   addChange(cli, set, setCheckedMeta);
   const cleanup = resource
     .command("cleanup [resource]")
@@ -100,15 +108,30 @@ async function setCheckedMeta(
   resource: string,
   name: string,
   value: string,
-  { force = false }: { readonly force?: boolean },
+  { force = false }: ForceOption,
 ): Promise<number> {
   const problem = force ? null : wrongMetaValue(name, value);
-  if (problem === null) return setMeta(cli, resource, name, value);
-  throw new CommandFailure(EXIT.usage, `${problem}. Nothing was changed. To store it, add --force`);
+  if (problem !== null) {
+    const message = `${problem}. Nothing was changed. To store it, add --force`;
+    throw new CommandFailure(EXIT.usage, message);
+  }
+  try {
+    return await setMeta(cli, resource, name, value, { refusesDoubleMounts: !force });
+  } catch (error) {
+    if (!(error instanceof ChangeRefused && error.isForcible)) throw error;
+    writeFindings(cli, error.issues);
+    throw new CommandFailure(EXIT.badData, FORCE_ADVICE);
+  }
 }
 
-async function setMeta(cli: Cli, resource: string, name: string, value: string): Promise<number> {
-  await performRoutine(cli, [metaIntent([resource], [name, value])]);
+async function setMeta(
+  cli: Cli,
+  resource: string,
+  name: string,
+  value: string,
+  options: { readonly refusesDoubleMounts?: boolean } = {},
+): Promise<number> {
+  await performRoutine(cli, [metaIntent([resource], [name, value])], options);
   cli.print(`${resource}: ${name}=${value}`);
   return EXIT.ok;
 }

@@ -70,7 +70,7 @@ async function runDirectly(
     }
     if ("check" in call) call.check?.((await fetchCib(client)).root);
     const intents = "intent" in call ? [call.intent] : undoIntents(written, { role: "Started" });
-    const { pairs } = await performRoutine(own, intents, target);
+    const { pairs } = await performRoutine(own, intents, { target });
     written.push(...pairs);
     for (const { resource, name, value } of pairs)
       own.printLine(`${resource}: ${value === null ? `${name} removed` : `${name}=${value}`}`);

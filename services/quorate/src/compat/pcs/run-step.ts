@@ -9,6 +9,7 @@ import {
 } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { type PcsLine, type PcsStep, type PcsStepResult, planPcsStep } from "@quorate/dialects";
+import { doubleMountWarnings } from "@quorate/health";
 import {
   ATTEMPTS_MAX,
   ChangeRefused,
@@ -96,6 +97,8 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
       for (const issue of issues) say(`${issue.severity}: ${issue.message}`);
       if (isInvalid)
         throw new CommandFailure(EXIT.error, "the change was not made", "QUORATE_CIB_INVALID");
+      for (const text of doubleMountWarnings(change, cli.environment.wallMs()))
+        say(`warning: ${text}`);
       checked = configurationOf(root);
     }
     const version = await replaceCib(cli, target.client, withSection(before, checked));

@@ -15,11 +15,13 @@ import {
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import type { CibOperation, CibSection } from "@quorate/wire";
+import { doubleMountWarnings } from "@quorate/health";
 import { overwrittenState, warningOf } from "@quorate/operations";
 import type { Cli } from "@quorate/cli";
 import { askAgents } from "@quorate/agent-discovery";
 
 const WITH_RESOURCES: ReadonlySet<CibSection> = new Set(["all", "configuration", "resources"]);
+const WITH_MOUNTS: ReadonlySet<CibSection> = new Set([...WITH_RESOURCES, "rsc_defaults"]);
 const WITH_STATE: ReadonlySet<CibSection> = new Set([
   "all",
   "configuration",
@@ -30,9 +32,13 @@ const WITH_STATE: ReadonlySet<CibSection> = new Set([
 
 /**
  * Returns only the warnings that the change introduces. Positions refer to the XML text of the
- * change.
+ * change. A caller that has checked the disks of a whole plan sets `checksDisks` to false.
  */
-export async function changeWarnings(cli: Cli, operation: CibOperation): Promise<readonly Issue[]> {
+export async function changeWarnings(
+  cli: Cli,
+  operation: CibOperation,
+  { checksDisks = true }: { readonly checksDisks?: boolean } = {},
+): Promise<readonly Issue[]> {
   const { agentDirectories, env } = cli.environment;
   // Skip the check if this command was called by a resource agent, because that agent's operation
   // must not wait for other agents.
@@ -41,15 +47,18 @@ export async function changeWarnings(cli: Cli, operation: CibOperation): Promise
   const asksAgents =
     isAsking && operation.kind !== "delete" && WITH_RESOURCES.has(operation.section);
   const replaces = operation.kind === "replace" && !isByAgent && WITH_STATE.has(operation.section);
-  if (!asksAgents && !replaces) return [];
+  const mayMount = checksDisks && !isByAgent && WITH_MOUNTS.has(operation.section);
+  if (!asksAgents && !replaces && !mayMount) return [];
   const present = await presentCib(cli);
   if (present === null) return [];
   const forced = operation.kind === "replace" ? { ...operation, force: true } : operation;
   const changed = applyOperation(present, forced);
   if (!changed.ok) return []; // the cluster will reject the change and say why
   const [before, after] = [present.root, changed.value.root];
-  const ofState = replaces ? overwrittenState(before, after).map(warningOf) : [];
-  return asksAgents ? [...ofState, ...(await newAgentWarnings(cli, before, after))] : ofState;
+  const ofState = replaces ? overwrittenState(before, after) : [];
+  const ofDisks = mayMount ? doubleMountWarnings({ before, after }, cli.environment.wallMs()) : [];
+  const ofAgents = asksAgents ? await newAgentWarnings(cli, before, after) : [];
+  return [...[...ofState, ...ofDisks].map(warningOf), ...ofAgents];
 }
 
 async function newAgentWarnings(

@@ -22,6 +22,7 @@ import {
   whyNotFenced,
 } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
+import { doubleMountWarnings } from "@quorate/health";
 import { keepLiveState } from "@quorate/operations";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { plannedByCommand } from "../planned-by-command.ts";
@@ -71,7 +72,9 @@ export function inMemoryCluster(
         replica.cib.root,
         revertedDocument(replica.cib, earlier.value),
       );
-      return { ...(await client.cibApply(replaceOperation(root), by)), changes: [], warnings };
+      const ofDisks = doubleMountWarnings({ before: replica.cib.root, after: root }, nowMs);
+      const applied = await client.cibApply(replaceOperation(root), by);
+      return { ...applied, changes: [], warnings: [...warnings, ...ofDisks] };
     },
     async setAttribute(setting) {
       apply((about) => ({ kind: "attribute", ...about, ...setting }));

@@ -4,6 +4,7 @@
  */
 import { HEARTBEAT_META_NAMES, makeElement } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib, writeWarnings } from "@quorate/cli";
+import { doubleMountWarnings } from "@quorate/health";
 import { Draft, type Plan, type SetKind, attributeValue, metaMistakes } from "@quorate/operations";
 import { issueLine } from "@quorate/terminal";
 import type { ResourceGiven } from "./parsed-flags.ts";
@@ -66,7 +67,7 @@ export async function setParameter(given: ResourceGiven, context: ToolContext): 
     value: roleOf(named, value),
   });
   for (const change of named.kind === "instance_attributes" ? planned.changes : []) {
-    for (const issue of await changeWarnings(cli, change)) {
+    for (const issue of await changeWarnings(cli, change, { checksDisks: false })) {
       const line = issueLine("crm_resource", { ...issue, place: null });
       cli.environment.writeError(`${line}\n`);
     }
@@ -115,7 +116,10 @@ async function planChange(
   const settings = new Map([[named.name, value]]);
   const reach = given.has("force") ? "own" : "crm_resource";
   const intent = { kind: "set", resources: [resource], set: named.kind, settings, reach } as const;
-  return { resource, planned: planIntents(cli, cib, [intent]) };
+  const planned = planIntents(cli, cib, [intent]);
+  const change = { before: cib.root, after: planned.root };
+  writeWarnings(cli, doubleMountWarnings(change, cli.environment.wallMs()));
+  return { resource, planned };
 }
 
 function report(given: ResourceGiven, context: ToolContext, lines: string[]): Promise<number> {

@@ -13,7 +13,8 @@ import {
   withAttribute,
   withSection,
 } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
+import { CommandFailure, EXIT, fetchCib, writeWarnings } from "@quorate/cli";
+import { doubleMountWarnings } from "@quorate/health";
 import { generalFlags } from "../common-flags.ts";
 import { makePatch } from "../diff/make-patch.ts";
 import { shadowFile } from "../../../targets/cib-file/shadow-file.ts";
@@ -158,6 +159,9 @@ async function commit(context: ToolContext, shadow: Shadow): Promise<number> {
   const xml = serializeXml(document);
   const operation = { kind: "replace", section: "all", xml, force: false } as const;
   await client.cibApply(operation, cli.environment.user);
+  // The cluster has accepted the configuration, so it is valid
+  const change = { before: root, after: withSection(root, configurationOf(wanted)) };
+  writeWarnings(cli, doubleMountWarnings(change, cli.environment.wallMs()));
   await write(context, shadow, (await fetchCib(client, { latest: true })).root);
   cli.print("Now unset the CIB_shadow variable:\n  unset CIB_shadow");
   return EXIT.ok;

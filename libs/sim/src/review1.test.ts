@@ -1,0 +1,44 @@
+import { test } from "vitest";
+import { appendFileSync } from "node:fs";
+import { clone, group, metaOf, order, pairs, prefer, primitive, promotable } from "./directed/scripted-cib.ts";
+import { ScriptedSite } from "./directed/scripted-site.ts";
+const DB = { resources: primitive("db"), constraints: prefer("db", "n1", 50) };
+function settled(o = DB) { const s = new ScriptedSite(o); s.need("db", () => s.on("db").length > 0); s.run(5000); s.calls.length = 0; s.t0 = s.dc.engine.replica.transition; return s; }
+function edit(s, id, xml) { s.modify("resources", `<primitive id="${id}">${xml}</primitive>`); s.run(3000); }
+const size = (s, v) => edit(s, "db", pairs("instance_attributes", `db-p`, { size: v }));
+const mm = (s, on) => s.modify("crm_config", pairs("cluster_property_set", "opt", { "maintenance-mode": on }));
+function inM(s, work) { mm(s, true); s.run(2000); work(); s.run(500); mm(s, false); s.run(12000); }
+const confirm = (s, node) => s.send({ kind: "cleanup", resource: "db", node, deletesHistory: true, confirmsStop: true });
+const show = (n, s) => { appendFileSync("/tmp/review1.out", `${n}: on=${s.on("db")} offs=${s.offs} T=${s.dc?.engine.replica.transition - s.t0} ref=${s.dc?.engine.refusals.map((r) => r.rule + " " + r.node)} | ${s.calls.filter((c) => c.intervalMs === 0).slice(0,30).map((c) => `${c.task === "monitor" ? "probe" : c.task}${c.resource=="db"?"":" "+c.resource}@${c.node}(${c.parameters.size})`).join(" ")}\n`); s.calls.length = 0; };
+const T = (n, f) => test(n, { timeout: 100000 }, () => f((s, x = "") => show(n + x, s)));
+const spare = (c) => (c.node === "n3" && c.resource === "db" ? 1 : null);
+T("A forget", (p) => { const s = settled();
+  inM(s, () => { s.node("n1").agents.lose("db"); s.exitCode = (c) => c.node === "n1" && c.task === "stop" && c.parameters.size === "0" ? 1 : null; }); p(s, "1");
+  size(s, 1); s.run(10000); p(s, "2"); });
+T("A2 forget real", (p) => { const s = settled();
+  inM(s, () => { s.node("n1").agents.lose("db"); s.node("n3").agents.active.add("db"); s.exitCode = (c) => c.node === "n3" && c.resource === "db" ? (c.parameters.size === "0" ? 1 : c.task === "monitor" ? 7 : 0) : null; }); p(s, "1");
+  size(s, 1); s.run(10000); p(s, "2"); });
+T("B confirm", (p) => { const s = settled(); inM(s, () => (s.exitCode = spare)); p(s, "1"); confirm(s, "n3"); s.run(20000); p(s, "2"); });
+T("C lost", (p) => { const s = settled(); s.lead(s.node("n2")); inM(s, () => (s.exitCode = spare)); p(s, "1"); s.exitCode = () => null; s.node("n3").powerOff(); s.run(40000); p(s, "2"); });
+T("D corrected typo", (p) => { const s = settled(); s.exitCode = (c) => (c.parameters.size === "x" && c.node === "n1" ? 1 : null);
+  inM(s, () => { size(s, "x"); s.cleanup("db"); s.run(2000); size(s, 0); s.cleanup("db"); s.run(2000); }); p(s, "1");
+  s.meta("db", { "target-role": "Stopped" }); s.run(20000); p(s, "2"); });
+T("E stuck", (p) => { const s = settled({ ...DB, resources: primitive("db", {}, '<op id="m" name="monitor" interval="10s"/><op id="s" name="stop" interval="0" on-fail="block"/>') });
+  s.exitCode = (c) => (c.parameters.size === "x" ? 1 : null); size(s, "x"); s.run(5000); p(s, "1"); size(s, 0); s.cleanup("db"); s.run(10000); p(s, "2"); confirm(s, "n1"); s.run(10000); p(s, "3"); });
+T("F block", (p) => { const s = settled({ ...DB, resources: primitive("db", {}, '<op id="m" name="monitor" interval="10s" on-fail="block"/>') });
+  s.node("n1").agents.lose("db"); s.run(15000); p(s, "1"); inM(s, () => {}); p(s, "2"); });
+T("F2 stopblock", (p) => { const s = settled({ ...DB, resources: primitive("db", {}, '<op id="m" name="monitor" interval="10s"/><op id="s" name="stop" interval="0" on-fail="block"/>') });
+  s.exitCode = (c) => c.node === "n1" && c.resource === "db" ? (c.task === "stop" ? 1 : 7) : null; s.run(15000); p(s, "1"); inM(s, () => {}); p(s, "2"); });
+T("G spare ban", (p) => { const s = settled(); s.exitCode = (c) => (c.parameters.size === "x" ? 6 : null);
+  inM(s, () => size(s, "x")); p(s, "1"); size(s, 1); s.run(10000); p(s, "2"); s.attribute("n1", "standby", "true"); s.run(15000); p(s, "3"); });
+T("H nostartup", (p) => { const s = settled({ ...DB, properties: { "enable-startup-probes": false } });
+  inM(s, () => { s.node("n1").agents.lose("db"); s.node("n2").agents.active.add("db"); }); s.run(12000); p(s); });
+T("I agent", (p) => { const s = settled();
+  s.exitCode = (c) => c.agent.type === "Other" && c.node === "n1" && c.task === "monitor" && s.changes(0).length === 0 ? 7 : null;
+  inM(s, () => { s.modify("resources", '<primitive id="db" type="Other"/>'); s.run(3000); s.cleanup("db"); s.run(3000); });
+  appendFileSync("/tmp/review1.out", s.calls.filter(c=>c.intervalMs===0).map(c=>c.task+c.node+c.agent.type).join(" ")+"\n"); p(s); });
+T("J primary", (p) => { const s = settled({ resources: promotable("db") }); const [old] = s.on("db", "promoted"); const next = s.on("db").find((n) => n !== old);
+  inM(s, () => { s.node(old).agents.promoted.delete("db"); s.node(next).agents.promoted.add("db"); s.exitCode = (c) => c.node === next && c.resource === "db" ? 5 : null; }); p(s, " promoted=" + s.on("db", "promoted")); });
+T("K reject then stop typo", (p) => { const s = settled(); s.exitCode = (c) => (c.parameters.size === "x" ? 6 : null);
+  inM(s, () => { size(s, "x"); s.cleanup("db"); s.run(2000); }); p(s, "1"); size(s, 1); s.run(15000); p(s, "2"); });
+T("L cleanup phantom stop fails", (p) => { const s = settled(); s.lead(s.node("n2")); s.exitCode = (c) => s.offs.length ? null : spare(c); s.cleanup("db"); s.run(25000); p(s); });

@@ -1,0 +1,42 @@
+import { test, vi } from "vitest";
+import { appendFileSync } from "node:fs";
+import { clone, group, metaOf, order, pairs, prefer, primitive, promotable } from "./directed/scripted-cib.ts";
+import { ScriptedSite } from "./directed/scripted-site.ts";
+const DB = { resources: primitive("db"), constraints: prefer("db", "n1", 50) };
+function settled(o = DB) { const s = new ScriptedSite(o); s.need("db", () => s.on("db").length > 0); s.run(5000); s.calls.length = 0; s.t0 = s.dc.engine.replica.transition; return s; }
+function edit(s, id, xml) { s.modify("resources", `<primitive id="${id}">${xml}</primitive>`); s.run(3000); }
+const size = (s, v) => edit(s, "db", pairs("instance_attributes", `db-p`, { size: v }));
+const mm = (s, on) => s.modify("crm_config", pairs("cluster_property_set", "opt", { "maintenance-mode": on }));
+function inM(s, work) { mm(s, true); s.run(2000); work(); s.run(500); mm(s, false); s.run(12000); }
+const confirm = (s, node) => s.send({ kind: "cleanup", resource: "db", node, deletesHistory: true, confirmsStop: true });
+const show = (n, s) => { appendFileSync("/tmp/review1.out", `${n}: on=${s.on("db")} offs=${s.offs} T=${s.dc?.engine.replica.transition - s.t0} ref=${s.dc?.engine.refusals.map((r) => r.rule + " " + r.node)} | ${s.calls.filter((c) => c.intervalMs === 0).slice(0,30).map((c) => `${c.task === "monitor" ? "probe" : c.task}${c.resource=="db"?"":" "+c.resource}@${c.node}(${c.parameters.size})`).join(" ")}\n`); s.calls.length = 0; };
+const T = (n, f) => test(n, { timeout: 100000 }, () => f((s, x = "") => show(n + x, s)));
+const spare = (c) => (c.node === "n3" && c.resource === "db" ? 1 : null);
+import { DefinitionTracker } from "../../executor/src/definition-tracker.ts";
+import { planTransition, schedulerInput } from "@quorate/policy-engine";
+T("M old executor", (p) => { const b = DefinitionTracker.prototype.begin;
+  const spy = vi.spyOn(DefinitionTracker.prototype, "begin").mockImplementation(function (run, op) { return op.task === "monitor" ? op : b.call(this, run, op); });
+  const s = settled({ ...DB, constraints: "" }); s.exitCode = (c) => c.task === "monitor" && c.parameters.size === "1" && s.changes(0).length === 0 ? 7 : null; p(s, "0");
+  inM(s, () => { size(s, 1); s.modify("constraints", prefer("db", "n3", 50)); }); p(s); spy.mockRestore(); });
+T("N disk typo", (p) => { const s = settled({ ...DB, resources: primitive("db").replace("Simulated", "Filesystem") }); s.exitCode = (c) => (c.parameters.size === "x" ? 6 : null);
+  s.meta("db", { "target-role": "Stopped" }); s.run(3000); size(s, "x"); s.meta("db", { "target-role": "Started" }); s.run(8000); p(s, "1"); size(s, 1); s.run(70000); p(s, "2"); });
+T("O ignore", (p) => { const s = settled({ ...DB, resources: primitive("db", {}, '<op id="m" name="monitor" interval="10s" on-fail="ignore"/>') });
+  s.exitCode = (c) => c.node === "n1" && c.resource === "db" && c.task === "monitor" && s.changes(0).length === 0 ? 1 : null; s.run(15000); p(s, "1"); inM(s, () => {}); p(s, "2"); });
+T("P clone typo", (p) => { const s = settled({ resources: clone("db") }); s.exitCode = (c) => (c.parameters.size === "x" ? 6 : null); size(s, "x"); s.run(8000); p(s, "1"); size(s, 1); s.run(10000); p(s, "2"); });
+T("Q never", (p) => { const s = settled({ ...DB, constraints: prefer("db", "n1", 50, 'resource-discovery="never"') }); inM(s, () => {}); p(s, "1"); s.node("n1").agents.lose("db"); s.run(20000); p(s, "2"); });
+T("R stop_only", (p) => { const s = settled({ ...DB, resources: primitive("db", { "multiple-active": "stop_only" }) }); s.lead(s.node("n2")); inM(s, () => (s.exitCode = spare)); s.exitCode = () => null; s.node("n3").powerOff(); s.run(40000); p(s); });
+T("S stop spare", (p) => { const s = settled(); s.lead(s.node("n2")); inM(s, () => (s.exitCode = spare)); p(s,"1"); s.attribute("n3", "shutdown", "1"); s.run(20000); p(s, "2"); });
+T("U holder probe fails, moved", (p) => { const s = settled(); inM(s, () => { s.node("n1").agents.lose("db"); s.node("n2").agents.active.add("db"); s.exitCode = (c) => c.node === "n1" && c.resource === "db" && !s.offs.length ? 1 : null; }); s.run(15000); p(s); });
+T("V moved, new one errs once", (p) => { const s = settled(); inM(s, () => { s.node("n2").agents.active.add("db"); s.node("n1").agents.lose("db"); s.exitCode = (c) => c.node === "n2" && c.resource === "db" ? 6 : null; }); p(s); });
+T("W cost", (p) => { for (const n of [50, 100]) { const ids = ["db", ...Array.from({ length: n - 1 }, (_, i) => `t${i}`)];
+  const s = settled({ resources: ids.map((i) => primitive(i)).join(""), constraints: ids.map((i) => prefer(i, "n1", 50)).join("") }); s.run(10000);
+  const t = s.dc.engine.replica.transition; inM(s, () => (s.exitCode = (c) => c.node === "n3" && !c.resource.startsWith("bmc") ? 1 : null)); s.run(10000);
+  appendFileSync("/tmp/review1.out", `n=${n} transitions=${s.dc.engine.replica.transition - t} doubtful=${s.dc.engine.replica.notes.doubtful.size}\n`); } });
+test("X list", () => { for (const n of [1000, 4000]) { const c = process.cpuUsage(); let text = "[]";
+  for (let i = 0; i < n; i++) text = JSON.stringify([...JSON.parse(text).filter((o) => o.resource !== "t" + i), { resource: "t" + i, node: "n3", detail: "its probe there has failed (the agent exited with 1, error)", needs: "stop", isHidden: true }]);
+  appendFileSync("/tmp/review1.out", `list n=${n} cpu ms=${process.cpuUsage(c).user / 1000}\n`); } }, 100000);
+T("Y rule node", (p) => { const s = settled(); const end = new Date(s.dc.time().wallMs + 10000).toISOString().replace(/\.\d+/, "");
+  const set = pairs("instance_attributes", "window", { maintenance: true }).replace(">", `><rule id="w-r" score="0"><date_expression id="w-d" operation="lt" end="${end}"/></rule>`);
+  const cfg = s.dc.engine.replica.cib.root.children.find((c) => c.name === "configuration"); const id = cfg.children.find((c) => c.name === "nodes").children.find((c) => c.attributes.uname === "n1").attributes.id;
+  s.modify("nodes", `<node id="${id}" uname="n1">${set}</node>`); s.run(3000); s.node("n1").agents.lose("db"); s.node("n2").agents.active.add("db");
+  s.takesMs = (c) => c.task === "monitor" && c.intervalMs === 0 && c.node === "n2" ? 50 : 50; s.run(5500); const dc = s.dc; dc.powerOff(); s.run(40000); p(s, " dc=" + dc.name); });
