@@ -38,6 +38,15 @@ const AGENTS: ReadonlySet<string | null> = new Set(["Filesystem", "Filesystem-ql
 /** A bundle is left out, because its paths are those of a container. */
 const PARENTS: ReadonlySet<string> = new Set(["group", "clone", "master"]);
 
+/**
+ * The mounts of top-level resources that depend on no other element than `rsc_defaults`. A change
+ * keeps the objects of unchanged elements, and is planned beside the policy loop.
+ */
+const KNOWN = new WeakMap<
+  XmlElement,
+  { readonly defaults: XmlElement | undefined; readonly mounts: readonly Mount[] }
+>();
+
 /** In CIB order. A resource whose device depends on a rule is left out. */
 export function configuredMounts(root: XmlElement): readonly Mount[] {
   const configuration = configurationOf(root);
@@ -53,7 +62,18 @@ export function configuredMounts(root: XmlElement): readonly Mount[] {
     const mount = mountOf([own, ...parents, ...defaults], resolve);
     return mount === null ? [] : [mount];
   };
-  return (child(configuration, "resources")?.children ?? []).flatMap((one) => mountsIn(one, []));
+  const isPlain = !defaults.some(hasReferences);
+  return (child(configuration, "resources")?.children ?? []).flatMap((resource) => {
+    const known = KNOWN.get(resource);
+    if (known !== undefined && known.defaults === defaults[0]) return known.mounts;
+    const mounts = mountsIn(resource, []);
+    if (isPlain && !hasReferences(resource)) KNOWN.set(resource, { defaults: defaults[0], mounts });
+    return mounts;
+  });
+}
+
+function hasReferences({ attributes, children: inner }: XmlElement): boolean {
+  return "template" in attributes || "id-ref" in attributes || inner.some(hasReferences);
 }
 
 function isFileSystem(definition: XmlElement): boolean {

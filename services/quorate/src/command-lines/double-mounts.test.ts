@@ -105,6 +105,16 @@ test("an existing pair can be changed, restarted and corrected", async () => {
     expect(await exits(0, `resource update one ${words}`)).not.toContain("destroy");
 });
 
+test("a change of a template or of the defaults reaches an unchanged resource", async () => {
+  const template = disk("common", 1).replace("primitive", "rsc_template");
+  cluster.load(site(template, "primitive one @common\n", disk("two", 2)));
+  await exits(0, "resource disable web");
+  await warns("configure set common.device /dev/lun2");
+  cluster.load(`${SLIP}rsc_defaults target-role=Stopped`);
+  await exits(0, "resource disable web");
+  await warns("configure rsc_defaults target-role=Started");
+});
+
 test("an operator is refused too, in the API's actions as well", async () => {
   await exits(0, `resource create three ${THIRD} --disabled`);
   cluster.role = "operator";
