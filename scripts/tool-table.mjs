@@ -29,6 +29,7 @@ export const TOOLS = {
     domains: bench("readiness with and without failure domains", "domains"),
     idle: bench("the cost of a resting node, beside Pacemaker (root)", "idle/main"),
     log: bench("a node's start and data after a million log entries", "log"),
+    mmp: bench("what ext4's mount protection adds to a failover (root)", "mmp"),
     notify: bench("how soon a webhook receives an event", "notify"),
     "on-call": bench("readiness and the configuration history", "on-call"),
     postgresql: bench(
