@@ -82,3 +82,10 @@ test("exits with an error and the reason if a command fails", async () => {
     stderr: expect.stringContaining("/nowhere/power.conf"),
   });
 });
+
+test.each(["baytech-mgmt-control.pl", "baytech-mgmt-monitor.pl"])(
+  "%s is installed",
+  async (name) => {
+    expect((await run(name)).stderr).toContain(`usage: ${name} HOST USER PASSWORD`);
+  },
+);
