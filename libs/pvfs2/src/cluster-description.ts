@@ -37,6 +37,8 @@ export interface ClusterDescription {
   readonly fstype: string;
   /** The cluster property `pause-tolerance`; null if the file does not set it. */
   readonly pauseTolerance: string | null;
+  /** True if each group ends with a `PVFS2-notify` resource. */
+  readonly notify: boolean;
   readonly servers: readonly ServerDescription[];
   readonly spares: readonly string[];
   readonly devices: readonly DeviceDescription[];
@@ -59,7 +61,7 @@ export function readDescription(
   const reader = new FieldReader();
   const root = reader.mapping(value, [], {
     required: ["fileSystem", "servers", "fenceDevices"],
-    optional: ["port", "fstype", "spares", "pauseTolerance"],
+    optional: ["port", "fstype", "spares", "pauseTolerance", "notify"],
   });
   const text = (key: string, pattern: RegExp, expected: string, defaultValue?: string): string =>
     reader.text(root[key] ?? defaultValue, [key], { pattern, expected });
@@ -67,6 +69,9 @@ export function readDescription(
   const port = Number(text("port", /^[1-9]\d{0,4}$/, "a TCP port, such as 3334", "3334"));
   if (port > 65_535) reader.report(["port"], `expected a TCP port up to 65535, got ${port}`);
   const fstype = text("fstype", /^[a-z0-9]{1,16}$/, "a file system such as ext4 or xfs", "ext4");
+  const notify = /^(?:true|yes)$/i.test(
+    text("notify", /^(?:true|false|yes|no)$/i, "true or false", "false"),
+  );
   const servers = reader
     .list(root["servers"], ["servers"], NODES_MAX)
     .map(([item, path]) => readServer(reader, item, path));
@@ -79,7 +84,16 @@ export function readDescription(
     .list(root["fenceDevices"], ["fenceDevices"], DEVICES_MAX)
     .map(([item, path]) => readDevice(reader, item, path));
   const pauseTolerance = readPauseTolerance(reader, root["pauseTolerance"]);
-  const description = { fileSystem, port, fstype, pauseTolerance, servers, spares, devices };
+  const description = {
+    fileSystem,
+    port,
+    fstype,
+    pauseTolerance,
+    notify,
+    servers,
+    spares,
+    devices,
+  };
   // Run the cross-field checks only if every field is valid
   if (reader.problems.length === 0) compareFields(description, reader);
   return reader.problems.length > 0 ? err(reader.problems) : ok(description);

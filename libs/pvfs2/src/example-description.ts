@@ -5,6 +5,7 @@ export const EXAMPLE_DESCRIPTION: string = `# A PVFS2 (OrangeFS) file system who
 fileSystem: pvfs2-fs       # clients mount tcp://virtualnode1:3334/pvfs2-fs
 # port: 3334
 # fstype: ext4             # type of the shared devices, which must already be formatted
+# notify: false            # true: PVFS2-notify raises an alarm when a server starts on another node
 
 # How long a silent node may take to resume before it is fenced: 3s on hardware, 10s on virtual
 # machines, 30s in a public cloud. Without this key it is chosen for the machine that runs the command.

@@ -116,15 +116,21 @@ const DAEMON_OPERATIONS: Operations = {
   stop: { timeout: "100s" },
   monitor: { timeout: "20s", interval: "10s" },
 };
+const NOTIFY_OPERATIONS: Operations = {
+  start: { timeout: "20s" },
+  stop: { timeout: "20s" },
+  monitor: { timeout: "20s", interval: "60s" },
+};
 
 function serverGroup(
   server: ServerDescription,
   at: number,
-  { fileSystem, fstype, port }: ClusterDescription,
+  { fileSystem, fstype, port, notify }: ClusterDescription,
   pauseTolerance: string,
 ): XmlElement {
   const { ip, device, mount } = server;
   const id = `server${at}`;
+  const alarm = { firsthost: server.node, fsname: fileSystem, title: id };
   return makeElement("group", { id }, [
     address(`${id}_address`, server, pauseTolerance),
     // `san_check` never writes, so a full disk moves nothing
@@ -146,6 +152,8 @@ function serverGroup(
       },
       DAEMON_OPERATIONS,
     ),
+    // As the last member it delays no server, and adding it restarts none
+    ...(notify ? [agent(`${id}_notify`, "PVFS2-notify", alarm, NOTIFY_OPERATIONS)] : []),
   ]);
 }
 

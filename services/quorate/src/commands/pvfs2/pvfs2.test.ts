@@ -120,6 +120,20 @@ test("generated monitors check the disk and the link, and link failures expire",
   }
 });
 
+test("notify: true ends each group with PVFS2-notify", async () => {
+  const { out } = await run("pvfs2", "generate", "--example");
+  write("cluster.yaml", out.replace("# notify: false", "notify: maybe"));
+  expect((await generateInto(".")).errors).toMatch(/notify: expected true or false/);
+  write("cluster.yaml", out.replace("# notify: false", "notify: true"));
+  expect(await generateInto(".")).toMatchObject({ exit: 0, errors: "" });
+  expect(read("cib.xml")).toMatch(
+    /id="server1_daemon"[^]*id="server1_notify"[^>]* type="PVFS2-notify"[^]*name="firsthost" value="node2"/,
+  );
+  expect(await run("cib", "verify", "--live", "--strict", "cib.xml")).toMatchObject({ exit: 0 });
+  await generateExample();
+  expect(read("new/ha/cib.xml")).not.toContain("PVFS2-notify");
+});
+
 function generateInto(outputDir: string, ...options: readonly string[]): ReturnType<typeof run> {
   return run("pvfs2", "generate", "cluster.yaml", "--output-dir", outputDir, ...options);
 }
@@ -255,17 +269,17 @@ test.each([
   {
     name: "a field",
     change: ["192.168.0.2/24", "192.168.0.2"],
-    want: /^cluster\.yaml:22: servers\[1\]\.address: expected a virtual IPv4 address/,
+    want: /^cluster\.yaml:23: servers\[1\]\.address: expected a virtual IPv4 address/,
   },
   {
     name: "a missing field",
     change: ["    device: /dev/disk/by-label/pvfs2-2\n", ""],
-    want: /^cluster\.yaml:20: servers\[1\]\.device: is missing/,
+    want: /^cluster\.yaml:21: servers\[1\]\.device: is missing/,
   },
   {
     name: "an indentation",
     change: ["    name: virtualnode2", "\tname: virtualnode2"],
-    want: /^cluster\.yaml:21: begins with a tab/,
+    want: /^cluster\.yaml:22: begins with a tab/,
   },
   {
     name: "a key twice",
