@@ -224,7 +224,7 @@ export { RESTORED_PREFIX } from "./secrets/find-secrets.ts";
 export type { DcWork } from "./dc-work.ts";
 export { interleaveWarnings } from "./check/interleave-warnings.ts";
 export { pingWarnings } from "./check/ping-warnings.ts";
-export { orderCycle, orderCycleWarnings } from "./check/order-cycle.ts";
+export { orderCycle, orderCycleWarnings, orderedStarts } from "./check/order-cycle.ts";
 export { CHANGE_LENGTH_MAX, requireLoadableSize } from "./check/change-size.ts";
 export { isKnownValid } from "./check/incremental-check.ts";
 export { touchedPart } from "./check/touched-part.ts";

@@ -1,8 +1,10 @@
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
+import { checkNodeSetup, setupFilesOf } from "./check-node-setup.ts";
 import { checkPvfs2 } from "./check-pvfs2.ts";
 import type { FailoverTime } from "./check-retries.ts";
 import { type ConfFile, readPvfs2Config } from "./pvfs2-config.ts";
+import { mountPointsOf } from "./related-resources.ts";
 
 /** A valid file system with two servers. Each test changes one detail. */
 const GOOD = `<Defaults>
@@ -47,7 +49,7 @@ const primitive = (
 
 const group = (at: number): string => `<group id="g${at}">
 ${primitive(`ip${at}`, "IPaddr2", { ip: `10.0.0.${at}` })}
-${primitive(`fs${at}`, "Filesystem", { directory: `/san/${at}` })}
+${primitive(`fs${at}`, "Filesystem", { device: `/dev/lun${at}`, directory: `/san/${at}` })}
 ${primitive(`pvfs${at}`, "PVFS2", { alias: `v${at}`, ip: `10.0.0.${at}` })}
 </group>`;
 
@@ -64,15 +66,19 @@ interface Given {
 
 const HOSTS = { virtualnode2: "10.0.0.2" };
 
-function check(given: Given) {
-  const { conf = GOOD, more = [], resources, constraints = "", hosts = HOSTS } = given;
+function cibOf({ resources, constraints = "" }: Given) {
   const xml = `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
 <configuration><crm_config/><nodes/><resources>${resources ?? CLUSTER}</resources>
 <constraints>${constraints}</constraints></configuration><status/></cib>`;
   const parsed = parseCib(xml);
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
+  return parsed.value.cib;
+}
+
+function check(given: Given) {
+  const { conf = GOOD, more = [], hosts = HOSTS } = given;
   return checkPvfs2(readPvfs2Config([{ name: "fs.conf", text: conf }, ...more]), {
-    cib: parsed.value.cib,
+    cib: cibOf(given),
     budget: given.budget ?? { resource: "g1", maxMs: 100_000 },
     addressesOf: (host) => (Object.hasOwn(hosts, host) ? [hosts[host as keyof typeof hosts]!] : []),
   });
@@ -217,16 +223,134 @@ test("reports an address that no resource brings up", () => {
   );
 });
 
-test("resources without a group may be held together by colocation constraints", () => {
-  const resources = CLUSTER.replaceAll(/<\/?group[^>]*>/g, "");
+const UNGROUPED = CLUSTER.replaceAll(/<\/?group[^>]*>/g, "");
+const bind = (rsc: string, to: string, score = "INFINITY"): string =>
+  `<rsc_colocation id="${rsc}-with-${to}" rsc="${rsc}" with-rsc="${to}" score="${score}"/>`;
+const order = (first: string, next: string, more = ""): string =>
+  `<rsc_order id="${first}-then-${next}" first="${first}" then="${next}" ${more}/>`;
+const forBoth = (make: (at: number) => string): string => make(1) + make(2);
+const COLOCATED = forBoth((at) => bind(`pvfs${at}`, `fs${at}`) + bind(`fs${at}`, `ip${at}`));
+
+test("colocations and orders count as a group does", () => {
+  const resources = UNGROUPED;
   expect(linesOf(check({ resources }))).toMatch(/pvfs1 needs ip1, which is not in its group/);
-  const bind = (id: string, rsc: string, to: string): string =>
-    `<rsc_colocation id="${id}" rsc="${rsc}" with-rsc="${to}" score="INFINITY"/>`;
-  const constraints = [1, 2]
-    .map((at) => bind(`a${at}`, `pvfs${at}`, `fs${at}`) + bind(`b${at}`, `fs${at}`, `ip${at}`))
-    .join("");
+  expect(linesOf(check({ resources, constraints: COLOCATED }))).toContain(
+    "pvfs1 needs fs1, but may start before it. Run: quorate constraint order fs1 then pvfs1",
+  );
+  const orders = forBoth((at) => order(`ip${at}`, `fs${at}`) + order(`fs${at}`, `pvfs${at}`));
+  const constraints = COLOCATED + orders;
   expect(check({ resources, constraints })).toStrictEqual({ findings: [], unchecked: [] });
 });
+
+const orderSet = (more: string): string =>
+  `<rsc_order id="set"><resource_set id="s" ${more}><resource_ref id="fs1"/><resource_ref id="pvfs1"/></resource_set></rsc_order>`;
+
+test.each([
+  { name: "a mandatory order", constraints: order("fs1", "pvfs1"), isOrdered: true },
+  { name: "a sequential set", constraints: orderSet(""), isOrdered: true },
+  { name: "a parallel set", constraints: orderSet('sequential="false"'), isOrdered: false },
+  {
+    name: "an optional order",
+    constraints: order("fs1", "pvfs1", 'kind="Optional"'),
+    isOrdered: false,
+  },
+  {
+    name: "an order with score 0",
+    constraints: order("fs1", "pvfs1", 'score="0"'),
+    isOrdered: false,
+  },
+  { name: "the reverse order", constraints: order("pvfs1", "fs1"), isOrdered: false },
+  { name: "no order", constraints: "", isOrdered: false },
+])("a group with ordered=false and $name", ({ constraints, isOrdered }) => {
+  const meta =
+    '<meta_attributes id="m"><nvpair id="o" name="ordered" value="false"/></meta_attributes>';
+  const resources = CLUSTER.replace('<group id="g1">', `$&${meta}`);
+  expect(linesOf(check({ resources, constraints })).includes("pvfs1 needs fs1")).toBe(!isOrdered);
+});
+
+test("a daemon before its disk is reported once", () => {
+  const resources = CLUSTER.replace(/(<primitive id="fs1".*)\n(.*)/, "$2\n$1");
+  expect(linesOf(check({ resources }))).toMatch(
+    /^cib:\d+ error: pvfs1 needs fs1, but may start before it\. Put it after fs1 in the group g1.*$/,
+  );
+});
+
+function withParameter(
+  name: string,
+  values: Readonly<Record<string, string>>,
+  resources = CLUSTER,
+): string {
+  return Object.entries(values).reduce(
+    (text, [id, value]) =>
+      text
+        .replace(new RegExp(`<nvpair id="${id}-${name}"[^>]*>`), "")
+        .replace(`id="${id}-i">`, `$&<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`),
+    resources,
+  );
+}
+
+test.each([
+  ["device", { fs2: "/dev//lun1" }, "fs1 and fs2 both mount /dev/lun1"],
+  ["device", { fs1: "-L a", fs2: "/dev/disk/by-label/a" }, "fs1 and fs2 both mount LABEL=a"],
+  ["directory", { fs2: "/san/1/" }, "fs1 and fs2 both mount a disk on /san/1"],
+  ["pidfile", { pvfs1: "/run/p", pvfs2: "/run/p" }, "pvfs1 and pvfs2 both use the pid file /run/p"],
+  ["alias", { pvfs2: "v1" }, "pvfs1 and pvfs2 both start the server v1"],
+  ["ip", { pvfs2: "10.0.0.1" }, "pvfs1 and pvfs2 both have the address 10.0.0.1:3334"],
+])("one %s for two servers is an error: %o", (name, values, want) => {
+  expect(linesOf(check({ resources: withParameter(name, values) }))).toContain(`error: ${want}`);
+});
+
+test("two servers may mount one network file system", () => {
+  const same = withParameter("device", { fs1: "nas:/a", fs2: "nas:/a" });
+  const resources = withParameter("fstype", { fs1: "nfs", fs2: "nfs" }, same);
+  expect(check({ resources }).findings).toStrictEqual([]);
+});
+
+test("a server's mount points are those of its group and its colocations", () => {
+  const mount = (id: string): string => primitive(id, "Filesystem", { directory: `/${id}` });
+  const resources = `${CLUSTER}${mount("tied")}${mount("loose")}<clone id="c">${mount("all")}</clone>`;
+  const constraints =
+    bind("tied", "ip1") + bind("loose", "g1", "100") + forBoth((at) => bind(`g${at}`, "c"));
+  const cib = cibOf({ resources, constraints });
+  expect(["pvfs1", "pvfs2", "gone"].map((id) => mountPointsOf(cib, id))).toStrictEqual([
+    ["/san/1", "/tied", "/all"],
+    ["/san/2", "/all"],
+    [],
+  ]);
+});
+
+test("a node checks each resource against its own file", () => {
+  const files = withParameter("fsconfig", { pvfs1: "/a.conf", pvfs2: "/b.conf" });
+  const cib = cibOf({ resources: withParameter("fsname", { pvfs2: "other" }, files) });
+  expect(setupFilesOf(cib)).toStrictEqual(["/etc/hosts", "/a.conf", "/b.conf"]);
+  const faultsWith = (other: string) =>
+    checkNodeSetup(cib, new Map(Object.entries({ "/a.conf": GOOD, "/b.conf": other }))).faults;
+  const renamed = GOOD.replace("Name pvfs2-fs", "Name other");
+  expect(faultsWith(renamed)).toStrictEqual([]);
+  expect(faultsWith(renamed.replace("Data YES", "Data no"))).toStrictEqual([
+    expect.stringMatching(/^\/b\.conf: writes are acknowledged .*\. Set: TroveSyncData yes$/),
+  ]);
+});
+
+test.each([
+  { name: "a comment", change: ["<Aliases>", "# mine\n<Aliases>"], isSame: true },
+  { name: "a log file", change: ["Server v1", "Server v1\nLogFile /x"], isSame: true },
+  { name: "an address", change: ["10.0.0.1:", "10.0.0.9:"], isSame: false },
+  { name: "a path", change: ["/san/1/data", "/san/1/old"], isSame: false },
+  {
+    name: "a range",
+    change: ["<StorageHints>", "<DataHandleRanges>\nRange v1 4-9\n</DataHandleRanges>\n$&"],
+    isSame: false,
+  },
+] as const)(
+  "files that differ in $name have the same layout: $isSame",
+  ({ change: [old, now], isSame }) => {
+    const cib = cibOf({ resources: withParameter("fsconfig", { pvfs1: "/a", pvfs2: "/a" }) });
+    const layoutOf = (text: string) =>
+      checkNodeSetup(cib, new Map([["/a", text]])).layouts[0]!.layout;
+    expect(layoutOf(GOOD) === layoutOf(GOOD.replace(old, now))).toBe(isSame);
+  },
+);
 
 test("an unresolvable host name is reported as unchecked", () => {
   const { findings, unchecked } = check({ hosts: {} });

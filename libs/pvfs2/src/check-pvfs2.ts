@@ -7,16 +7,20 @@ import { checkBinding } from "./check-bind-address.ts";
 import { type ServerProgram, checkDatabase } from "./check-database.ts";
 import { type AddressesOf, checkResources } from "./check-resources.ts";
 import { type FailoverTime, checkRetries } from "./check-retries.ts";
+import { checkServers } from "./check-servers.ts";
 import { checkSharedPaths, checkSync } from "./check-storage.ts";
+import { clusterParts } from "./cib-resources.ts";
 import type { Finding } from "./finding.ts";
 import type { Pvfs2Config } from "./pvfs2-config.ts";
 
 export interface ClusterFacts {
   /** If null, the checks that need the CIB are skipped. */
-  readonly cib: Cib | null;
+  readonly cib: Pick<Cib, "root"> | null;
   /** The longest failover time, or null if it is unknown. */
   readonly budget: FailoverTime | null;
   readonly addressesOf?: AddressesOf;
+  /** The ids of the PVFS2 resources that read this configuration. Default: all. */
+  readonly users?: readonly string[];
   /** The server programs to check; null for one that is not installed. */
   readonly programs?: readonly (ServerProgram | null)[];
 }
@@ -34,7 +38,10 @@ export function checkPvfs2(config: Pvfs2Config, facts: ClusterFacts): Pvfs2Check
     return { findings: inOrder(config.findings), unchecked: [] };
   }
   const numeric: AddressesOf = (host) => (/^[\d.]+$/.test(host) ? [host] : addressesOf(host));
-  const cluster = cib === null ? NO_CLUSTER : checkResources(config, cib, numeric);
+  const parts = cib === null ? null : clusterParts(cib);
+  const users = parts?.daemons.filter(({ id }) => facts.users?.includes(id) ?? true) ?? [];
+  const cluster =
+    parts === null ? NO_CLUSTER : checkResources(config, parts, { addressesOf: numeric, users });
   const databases = programs.map(checkDatabase);
   const findings = [
     ...config.findings,
@@ -45,6 +52,7 @@ export function checkPvfs2(config: Pvfs2Config, facts: ClusterFacts): Pvfs2Check
     ...checkRetries(config, budget),
     ...databases.flatMap((one) => one.findings),
     ...cluster.findings,
+    ...(parts === null ? [] : checkServers(parts)),
   ];
   const lacking = config.servers.filter(({ lacksFile }) => lacksFile).map(({ alias }) => alias);
   const unchecked = [

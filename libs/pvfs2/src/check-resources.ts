@@ -2,8 +2,8 @@
  * Checks that the cluster moves a PVFS2 server together with its IP address and the file system
  * that holds its storage space.
  */
-import { type ClusterPart, type ClusterParts, clusterParts } from "./cib-resources.ts";
-import type { Cib } from "@quorate/cib";
+import { checkOrder } from "./check-servers.ts";
+import { type ClusterPart, type ClusterParts, ipOf, portOf } from "./cib-resources.ts";
 import type { Finding } from "./finding.ts";
 import type { Pvfs2Config, Pvfs2Server, ServerAddress } from "./pvfs2-config.ts";
 import { isWithin, ownersByPath, pathsOf, plainPath } from "./storage-paths.ts";
@@ -17,16 +17,15 @@ export interface ResourceCheck {
   readonly unchecked: readonly string[];
 }
 
-/** The PVFS2 agent's defaults for its `port` and `fsname` parameters. */
-const PORT_DEFAULT = "3334";
+/** The PVFS2 agent's default for its `fsname` parameter. */
 const NAME_DEFAULT = "pvfs2-fs";
 
+/** `users` are the daemons that read this configuration. The servers of the others are skipped. */
 export function checkResources(
   config: Pvfs2Config,
-  cib: Cib,
-  addressesOf: AddressesOf,
+  parts: ClusterParts,
+  { addressesOf, users }: Pick<ServerFacts, "addressesOf" | "users">,
 ): ResourceCheck {
-  const parts = clusterParts(cib);
   const unknown = new Set<string>();
   const lookUp: AddressesOf = (host) => {
     const known = addressesOf(host);
@@ -36,11 +35,12 @@ export function checkResources(
   const paths = ownersByPath(config.servers);
   const facts: ServerFacts = {
     parts,
+    users,
     addressesOf: lookUp,
     isShared: (path) => (paths.get(path)?.owners.length ?? 0) > 1,
   };
   const checks = config.servers.map((server) => new ServerCheck(server, facts).run());
-  const ofCluster = parts.daemons.flatMap((daemon) => checkDaemon(daemon, config));
+  const ofCluster = users.flatMap((daemon) => checkDaemon(daemon, config));
   return {
     findings: [...checks.flatMap(({ findings }) => findings), ...ofCluster],
     unchecked: [...namesText([...unknown]), ...checks.flatMap(({ unchecked }) => unchecked)],
@@ -66,7 +66,8 @@ function checkDaemon(daemon: ClusterPart, config: Pvfs2Config): readonly Finding
   const at = { severity: "error", file: null, line: daemon.line } as const;
   const findings: Finding[] = [];
   const alias = daemon.parameters.get("alias");
-  if (alias !== undefined && !config.servers.some((server) => server.alias === alias)) {
+  const isKnown = config.includes.length > 0 || config.servers.some((one) => one.alias === alias);
+  if (alias !== undefined && !isKnown) {
     const message = `${daemon.id} starts the server ${alias}, which is not in the PVFS2 configuration`;
     findings.push({ ...at, message, instead: [] });
   }
@@ -84,6 +85,7 @@ function checkDaemon(daemon: ClusterPart, config: Pvfs2Config): readonly Finding
 
 interface ServerFacts {
   readonly parts: ClusterParts;
+  readonly users: readonly ClusterPart[];
   readonly addressesOf: AddressesOf;
   /**
    * Returns true if several servers keep their data in `path`. A separate check reports shared
@@ -95,15 +97,19 @@ interface ServerFacts {
 class ServerCheck {
   readonly #server: Pvfs2Server;
   readonly #parts: ClusterParts;
+  readonly #users: readonly ClusterPart[];
   readonly #addressesOf: AddressesOf;
   readonly #isShared: ServerFacts["isShared"];
   readonly #findings: Finding[] = [];
   readonly #unchecked: string[] = [];
+  /** The resources whose order was checked. Data and metadata usually share one. */
+  readonly #ordered = new Set<ClusterPart>();
 
-  constructor(server: Pvfs2Server, { parts, addressesOf, isShared }: ServerFacts) {
+  constructor(server: Pvfs2Server, { parts, users, addressesOf, isShared }: ServerFacts) {
     this.#server = server;
     this.#isShared = isShared;
     this.#parts = parts;
+    this.#users = users;
     this.#addressesOf = addressesOf;
   }
 
@@ -113,9 +119,9 @@ class ServerCheck {
     if (address === undefined) {
       this.#unchecked.push(`the address of ${alias}: only tcp:// addresses move with a resource`);
     } else {
-      const daemon = this.#daemonAt(address);
-      if (daemon === undefined) this.#unmanaged(address);
-      else this.#managed(daemon, address);
+      const daemon = this.#daemonAt(address, this.#users);
+      if (daemon !== undefined) this.#managed(daemon, address);
+      else if (this.#daemonAt(address, this.#parts.daemons) === undefined) this.#unmanaged(address);
     }
     return { findings: this.#findings, unchecked: this.#unchecked };
   }
@@ -124,8 +130,10 @@ class ServerCheck {
    * Finds the server's CIB resource by its `alias` parameter. PVFS2 2.6 resources have no alias,
    * and are matched by configuration file or address.
    */
-  #daemonAt({ host, port }: ServerAddress): ClusterPart | undefined {
-    const { daemons } = this.#parts;
+  #daemonAt(
+    { host, port }: ServerAddress,
+    daemons: readonly ClusterPart[],
+  ): ClusterPart | undefined {
     const named = daemons.find(({ parameters }) => parameters.get("alias") === this.#server.alias);
     if (named !== undefined) return named;
     const files = this.#server.ownFiles.map(lastPart);
@@ -135,9 +143,7 @@ class ServerCheck {
         files.includes(lastPart(parameters.get("serverconfig") ?? "")),
       ) ??
       others.find(
-        ({ parameters }) =>
-          this.#addressesOf(host).includes(parameters.get("ip") ?? "") &&
-          (parameters.get("port") ?? PORT_DEFAULT) === String(port),
+        (one) => this.#addressesOf(host).includes(ipOf(one)) && portOf(one) === String(port),
       )
     );
   }
@@ -162,7 +168,7 @@ class ServerCheck {
 
   #managed(daemon: ClusterPart, address: ServerAddress): void {
     const { alias } = this.#server;
-    const [ip, port] = [ipOf(daemon), daemon.parameters.get("port") ?? PORT_DEFAULT];
+    const [ip, port] = [ipOf(daemon), portOf(daemon)];
     const known = this.#addressesOf(address.host);
     if (ip === "") {
       this.#error(`${daemon.id} lacks the parameter ip, the virtual address of ${alias}`);
@@ -198,14 +204,19 @@ class ServerCheck {
     }
   }
 
-  /** Checks that one of the `needed` resources always runs on the same node as the daemon. */
+  /** Checks that one of the `needed` resources always runs on the daemon's node, and starts first. */
   #moves(
     daemon: ClusterPart,
     needed: readonly ClusterPart[],
     missing: string,
     at: Pick<Finding, "file" | "line"> = this.#server,
   ): void {
-    if (needed.some((part) => this.#parts.moveTogether(part, daemon))) return;
+    const own = needed.find((part) => this.#parts.moveTogether(part, daemon));
+    if (own !== undefined) {
+      if (!this.#ordered.has(own)) this.#findings.push(...checkOrder(this.#parts, daemon, own));
+      this.#ordered.add(own);
+      return;
+    }
     const [other] = needed;
     const apart = `${daemon.id} needs ${other?.id}, which is not in its group: they may run on different nodes`;
     this.#error(other === undefined ? missing : apart, [], at);
@@ -218,11 +229,6 @@ class ServerCheck {
   ): void {
     this.#findings.push({ severity: "error", file, line, message, instead });
   }
-}
-
-function ipOf({ parameters }: ClusterPart): string {
-  // Heartbeat 2's IPaddr accepts a prefix length in `ip`
-  return (parameters.get("ip") ?? "").replace(/\/.*$/, "").trim();
 }
 
 function directoryOf({ parameters }: ClusterPart): string {

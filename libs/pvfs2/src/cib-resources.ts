@@ -4,18 +4,20 @@ import {
   type XmlElement,
   attribute,
   child,
-  children,
   descendants,
   findById,
   readNvpairs,
   setsByPrecedence,
 } from "@quorate/cib";
+import { type ResourceTies, resourceTies } from "./resource-ties.ts";
 
 export interface ClusterPart {
   readonly id: string;
+  /** The agent, without its class and provider. */
+  readonly type: string;
   readonly line: number | null;
   readonly parameters: ReadonlyMap<string, string>;
-  /** The id of the resource's group, or the resource's own id if it is not in a group. */
+  /** The id of the resource's group or clone, or the resource's own id if it is in neither. */
   readonly top: string;
 }
 
@@ -23,33 +25,44 @@ export interface ClusterParts {
   readonly daemons: readonly ClusterPart[];
   readonly addresses: readonly ClusterPart[];
   readonly mounts: readonly ClusterPart[];
-  /**
-   * True if the two resources always run on the same node, through a group or colocation
-   * constraints.
-   */
-  readonly moveTogether: (a: ClusterPart, b: ClusterPart) => boolean;
+  /** True if `part` always runs on the daemon's node, through a group or colocations. */
+  readonly moveTogether: (part: ClusterPart, daemon: ClusterPart) => boolean;
+  /** True if a group or mandatory orders start `part` before the daemon. */
+  readonly startsBefore: (part: ClusterPart, daemon: ClusterPart) => boolean;
 }
 
-export function clusterParts({ root }: Cib): ClusterParts {
+/** The PVFS2 agent's default for its `port` parameter. */
+const PORT_DEFAULT = "3334";
+
+export function clusterParts({ root }: Pick<Cib, "root">): ClusterParts {
   const configuration = child(root, "configuration") ?? root;
   const tops = child(configuration, "resources")?.children ?? [];
-  const parts = tops
-    .filter(({ name }) => name === "primitive" || name === "group")
-    .flatMap((top) =>
+  const ofType = (pattern: RegExp, among: readonly XmlElement[]): readonly ClusterPart[] =>
+    among.flatMap((top) =>
       [...descendants(top)]
-        .filter(({ name }) => name === "primitive")
-        .map((element) => ({ type: typeOf(element, root), part: partOf(element, top, root) })),
+        .filter((one) => one.name === "primitive" && pattern.test(typeOf(one, root)))
+        .map((element) => partOf(element, top, root)),
     );
-  const ofType = (pattern: RegExp): readonly ClusterPart[] =>
-    parts.filter(({ type }) => pattern.test(type)).map(({ part }) => part);
-  const bond = colocated(child(configuration, "constraints"));
+  const single = tops.filter(({ name }) => name === "primitive" || name === "group");
+  let known: ResourceTies | undefined;
+  const ties = (): ResourceTies => (known ??= resourceTies(configuration));
   return {
-    daemons: ofType(/^PVFS2$/),
-    addresses: ofType(/^IPaddr2?$/),
+    daemons: ofType(/^PVFS2$/, single),
+    addresses: ofType(/^(?:IPaddr2?|DemoAddress)$/, single),
     // Also matches Filesystem-qla-monitor from the 2007 PVFS2 guide
-    mounts: ofType(/^Filesystem(?:-|$)/),
-    moveTogether: (a, b) => a.top === b.top || bond([a.id, a.top], [b.id, b.top]),
+    mounts: ofType(/^(?:Demo)?Filesystem(?:-|$)/, tops),
+    moveTogether: (part, daemon) => ties().isColocated(daemon.id, part.id),
+    startsBefore: (part, daemon) => ties().predecessorsOf(daemon.id).has(part.id),
   };
+}
+
+export function ipOf({ parameters }: ClusterPart): string {
+  // Heartbeat 2's IPaddr accepts a prefix length in `ip`
+  return (parameters.get("ip") ?? "").replace(/\/.*$/, "").trim();
+}
+
+export function portOf({ parameters }: ClusterPart): string {
+  return parameters.get("port") || PORT_DEFAULT;
 }
 
 function typeOf(element: XmlElement, root: XmlElement): string {
@@ -73,37 +86,11 @@ function partOf(element: XmlElement, top: XmlElement, root: XmlElement): Cluster
     if (!parameters.has(name)) parameters.set(name, value);
   }
   const id = attribute(element, "id") ?? "";
-  return { id, line: element.place?.line ?? null, parameters, top: attribute(top, "id") ?? id };
+  const line = element.place?.line ?? null;
+  return { id, type: typeOf(element, root), line, parameters, top: attribute(top, "id") ?? id };
 }
 
 function referred(set: XmlElement, root: XmlElement): XmlElement {
   const id = attribute(set, "id-ref");
   return id === null ? set : (findById(root, id) ?? set);
-}
-
-type Bond = (a: readonly string[], b: readonly string[]) => boolean;
-
-/** Returns a test for whether ids are linked by mandatory colocations, directly or transitively. */
-function colocated(constraints: XmlElement | null): Bond {
-  const leaders = new Map<string, string>();
-  const leaderOf = (id: string): string => {
-    let at = id;
-    for (let next = leaders.get(at); next !== undefined; next = leaders.get(at)) at = next;
-    return at;
-  };
-  for (const constraint of constraints === null ? [] : children(constraints, "rsc_colocation")) {
-    if (!/^\+?(?:INFINITY|1000000)$/i.test(attribute(constraint, "score") ?? "INFINITY")) continue;
-    const [first, ...others] = [
-      attribute(constraint, "rsc"),
-      attribute(constraint, "with-rsc"),
-      ...[...descendants(constraint)]
-        .filter(({ name }) => name === "resource_ref")
-        .map((one) => attribute(one, "id")),
-    ].filter((id) => id !== null);
-    for (const other of others) {
-      const [a, b] = [leaderOf(first!), leaderOf(other)];
-      if (a !== b) leaders.set(a, b);
-    }
-  }
-  return (a, b) => a.some((one) => b.some((other) => leaderOf(one) === leaderOf(other)));
 }

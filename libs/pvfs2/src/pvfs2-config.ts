@@ -46,6 +46,8 @@ export interface Pvfs2FileSystem {
   readonly name: string | null;
   readonly file: string;
   readonly line: number;
+  /** The name, the id, the root handle and the handle ranges, one option per entry. */
+  readonly identity: readonly string[];
   /** The options in `<StorageHints>`. */
   readonly hints: readonly Setting[];
 }
@@ -244,7 +246,11 @@ function readFileSystems(main: ReadFile): readonly Pvfs2FileSystem[] {
     const isHint = (option: ConfOption): boolean =>
       option.section.name === "storagehints" && option.section.parent === section;
     const name = lastSetting(own, "Name")?.value ?? null;
-    return { name, file: main.name, line: section.line, hints: settingsOf(main, isHint) };
+    const identity = main.text.options
+      .filter((one) => one.section === section || one.section.parent === section)
+      .filter((one) => /^(?:name|id|roothandle|range)$/i.test(one.name))
+      .map((one) => [one.section.name, one.name.toLowerCase(), ...one.values].join(" "));
+    return { name, file: main.name, line: section.line, identity, hints: settingsOf(main, isHint) };
   });
 }
 

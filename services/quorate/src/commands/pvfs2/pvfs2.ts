@@ -8,9 +8,14 @@ import {
   readCibFile,
   readInputFile,
 } from "@quorate/cli";
-import { type Pvfs2Check, checkPvfs2, readPvfs2Config } from "@quorate/pvfs2";
+import {
+  HOSTS_FILE,
+  type Pvfs2Check,
+  checkPvfs2,
+  parseHosts,
+  readPvfs2Config,
+} from "@quorate/pvfs2";
 import type { Command } from "commander";
-import { readHosts } from "./hosts-file.ts";
 import { longestFailover } from "../failover-time/longest-failover.ts";
 import { countFindings, renderPvfs2Check } from "../../output/render-pvfs2-check.ts";
 import { addPvfs2GenerateCommand } from "./pvfs2-generate.ts";
@@ -60,7 +65,7 @@ async function check(
   const found = checkPvfs2(readPvfs2Config(files), {
     cib,
     budget: cib === null ? null : await longestFailover(cli, cib),
-    addressesOf: await readHosts(cli.environment),
+    addressesOf: parseHosts(await cli.environment.readFile(HOSTS_FILE).catch(() => "")),
     programs: await readServerPrograms(cib, cli.environment),
   });
   const cibFile = nameOf(cibName ?? "");
