@@ -149,5 +149,5 @@ function fsConfig(layout: Layout, mountOf: (group: number) => string): string {
     (group) =>
       `<ServerOptions>\n\tServer server${group}\n\tDataStorageSpace ${mountOf(group)}/storage\n\tMetadataStorageSpace ${mountOf(group)}/storage\n</ServerOptions>`,
   );
-  return `<Aliases>\n${aliases.join("\n")}\n</Aliases>\n${options.join("\n")}\n<Filesystem>\n\tName pvfs2-fs\n</Filesystem>\n`;
+  return `<Defaults>\n\tTCPBindSpecific yes\n</Defaults>\n<Aliases>\n${aliases.join("\n")}\n</Aliases>\n${options.join("\n")}\n<Filesystem>\n\tName pvfs2-fs\n</Filesystem>\n`;
 }

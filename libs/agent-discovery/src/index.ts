@@ -17,3 +17,4 @@ export { programsMissingHere } from "./required-programs.ts";
 export { refusals } from "./validate-parameters.ts";
 export { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
 export { cloneMetaFor } from "./clone-meta.ts";
+export { pvfs2Warnings } from "./pvfs2-warnings.ts";

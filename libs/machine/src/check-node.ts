@@ -2,11 +2,13 @@
  * The node check: gathers the facts that decide whether this machine could take over resources and
  * fence its peers. Unlike `gatherFacts` it sends nothing to the network, so it can be repeated.
  */
+import type { Cib } from "@quorate/cib";
 import { type Fact, type AgentNeed, type NodeFacts, mayRunOn } from "@quorate/health";
 import { type AgentPlaces, agentPlacesOf, findOcfAgent } from "./agents.ts";
 import { type DeviceWithSecrets, fenceSecretFacts } from "./check-fence-secrets.ts";
 import { type StartNeed, VALIDATE_MS_MAX, startFacts } from "./check-start.ts";
 import { type Machine, commonFacts } from "./gather-facts.ts";
+import { pvfs2Facts } from "./inspect-pvfs2.ts";
 import { inspectWatchdog } from "./inspect-watchdog.ts";
 import { createInspector } from "./read-only-command-runner.ts";
 
@@ -19,22 +21,26 @@ export interface NodeCheckOptions extends Machine {
   /** Most urgent first. Those for which no time is left are missing from the result. */
   readonly starts: readonly StartNeed[];
   readonly fenceDevices: readonly DeviceWithSecrets[];
+  /** The CIB whose PVFS2 servers are checked. Default: none. */
+  readonly pvfs2?: Pick<Cib, "root"> | null;
   readonly watchdogDevice?: string | null;
   readonly wallMs: number;
 }
 
 export async function checkNode(options: NodeCheckOptions): Promise<NodeFacts> {
-  const { node, needs, paths, run, watchdogDevice = null, wallMs: atMs } = options;
+  const { node, needs, paths, run, pvfs2 = null, watchdogDevice = null, wallMs: atMs } = options;
   const inspector = createInspector(run, START_LIMIT_MS);
   const places = agentPlacesOf({ node, paths });
-  const [common, fenceSecrets, starts, watchdog] = await Promise.all([
+  const [common, ofPvfs2, fenceSecrets, starts, watchdog] = await Promise.all([
     commonFacts(inspector, options, (need) => mayRunOn(need, node)),
+    pvfs2 === null ? {} : pvfs2Facts(inspector, pvfs2),
     fenceSecretFacts(inspector, options.fenceDevices, places),
     startFacts(inspector, options.starts, { places, atMs }),
     watchdogDevice === null ? ("unknown" as const) : inspectWatchdog(watchdogDevice, run),
   ]);
   const agents = await absentAgents(needs.agents, places);
-  return { ...common, agents, atMs, starts, fenceSecrets, watchdog, problems: inspector.problems };
+  const { problems } = inspector;
+  return { ...common, ...ofPvfs2, agents, atMs, starts, fenceSecrets, watchdog, problems };
 }
 
 async function absentAgents(

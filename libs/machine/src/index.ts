@@ -14,3 +14,4 @@ export { agentPlacesOf } from "./agents.ts";
 export { isKdumpLoaded, whyPanicIsSilent } from "./inspect-panic.ts";
 export type { AgentNeed } from "@quorate/health";
 export { inspectSetup } from "./inspect-setup.ts";
+export { addedPvfs2Faults } from "./inspect-pvfs2.ts";

@@ -13,6 +13,7 @@ import {
 import type { Issue } from "@quorate/core";
 import { type Finding, changedDefinitions, warningOf } from "@quorate/operations";
 import { askAgents } from "../agent-metadata.ts";
+import { pvfs2Warnings } from "../pvfs2-warnings.ts";
 import { programWarnings } from "../required-programs.ts";
 import { setupWarnings } from "../setup-warnings.ts";
 import { unitWarnings } from "../unit-warnings.ts";
@@ -74,6 +75,7 @@ export async function introducedIssues(
     ...(await programWarnings(environment, after, ofMachine, { mayWrite })).map(asMistake),
     ...(await unitWarnings(environment, after, ofMachine)),
     ...(await setupWarnings(environment, after, ofMachine)),
+    ...(await pvfs2Warnings(environment, { before, after, isLive })),
   ];
 }
 

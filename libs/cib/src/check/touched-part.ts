@@ -36,7 +36,10 @@ export function touchedPart(whole: DocumentPair): DocumentPair {
     hasIndirection(entry) || resourceIds(entry).some((id) => !defined.has(id));
   if (entries.some(isIndirect)) return whole;
   // One old resource stays, because a cluster without resources has other warnings
-  const always = [...entries.filter(isResource).slice(0, 1), ...entries.filter(isGlobal)];
+  const always = [
+    ...entries.filter(isResource).slice(0, 1),
+    ...entries.filter((entry) => isGlobal(entry) || hasPvfs2Server(entry)),
+  ];
   // Only a new order can close a cycle. Otherwise orders would tie a whole site to its first server
   const followsOrders = ordersOf(removed) !== ordersOf(added);
   const ties = entries.filter(({ name }) => followsOrders || name !== "rsc_order");
@@ -68,6 +71,11 @@ const isGlobal = memoized(
   (entry): boolean =>
     resourceIds(entry).length === 0 ||
     [...descendants(entry)].some((one) => one.name === "utilization" || isFenceDevice(one)),
+);
+
+/** The servers of a file system are checked against each other. */
+const hasPvfs2Server = memoized((entry): boolean =>
+  [...descendants(entry)].some((one) => attribute(one, "type") === "PVFS2"),
 );
 
 const hasIndirection = memoized(

@@ -8,6 +8,7 @@ import { faultsOf } from "./checks.ts";
 import { groupBy } from "./lists.ts";
 import type { Fact } from "./node-facts.ts";
 import { type PreflightInput, siteOf } from "./preflight-input.ts";
+import { pvfs2Warnings } from "./pvfs2-warnings.ts";
 import { neededTools, setupFindings, toolRemedy, toolText } from "./setup-findings.ts";
 
 /** A fault of one machine. `cause` and `remedy` do not name the node. */
@@ -39,6 +40,8 @@ export interface FailoverFindings {
   /** The DRBD resources that cannot fence their peer, and so freeze when it is lost. */
   readonly handlerFaults: readonly MachineFault[];
   readonly setupFindings: readonly Finding[];
+  /** The findings of `quorate pvfs2 check`. They advise, and do not change the verdict. */
+  readonly pvfs2Warnings: readonly string[];
   readonly startChecks: readonly StartCheck[];
   /** The kind of each node's watchdog. */
   readonly watchdogs: ReadonlyMap<string, Fact<"watchdog">>;
@@ -83,6 +86,7 @@ export function failoverFindings(input: PreflightInput, nowMs: number): Failover
       }),
     ),
     setupFindings: setupFindings(site.needs.agents, site.workers),
+    pvfs2Warnings: pvfs2Warnings(site.workers),
     startChecks: starts
       .filter(({ outcome }) => outcome !== "failed")
       .map(({ node, resource, outcome, detail, atMs }) => {

@@ -105,6 +105,10 @@ const NODE_FACTS = {
       hasWrongShell: "boolean",
     },
   ],
+  /** The findings of `quorate pvfs2 check`. Only node checks since 0.8.0 report this. */
+  pvfs2Faults: ["string"],
+  /** A digest of the servers, paths and handles in each PVFS2 configuration. Reported likewise. */
+  pvfs2Layouts: [{ path: "string", digest: "string" }],
   fenceAgents: [
     {
       agent: "string",

@@ -148,6 +148,7 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
     ...[...groupBy(doubts, ({ text }) => text)].map(
       ([text, same]) => `on ${namesText(same.map(({ node }) => node))}: ${text}`,
     ),
+    ...(input.pvfs2Warnings ?? []),
   ];
   const verdicts = [...nodes, ...domains].map(({ verdict }) => verdict);
   return {

@@ -42,6 +42,8 @@ function bench(cib: Cib) {
         wrongTools: [],
         nfsServers: [],
         lustreTargets: [],
+        pvfs2Faults: [],
+        pvfs2Layouts: [],
         devices: [],
         volumeGroups: [],
         drbd: [],

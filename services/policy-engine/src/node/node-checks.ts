@@ -4,7 +4,7 @@
  * See docs/adr/0039-one-set-of-checks.md.
  */
 import { createHash } from "node:crypto";
-import { type Cib, type XmlElement, child, secretValues } from "@quorate/cib";
+import { type Cib, type XmlElement, child, epochText, secretValues } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { fenceDevices, gatewaysFor, isFencingEnabled } from "@quorate/fencing-gateway";
 import type { NodeCheckOptions, StartNeed } from "@quorate/machine";
@@ -29,7 +29,10 @@ export interface NodeChecks {
   tick(): Promise<void>;
 }
 
-export type NodeCheckWork = Pick<NodeCheckOptions, "needs" | "starts" | "fenceDevices" | "wallMs">;
+export type NodeCheckWork = Pick<
+  NodeCheckOptions,
+  "needs" | "starts" | "fenceDevices" | "pvfs2" | "wallMs"
+>;
 
 export interface NodeCheckParts {
   readonly node: NodeName;
@@ -83,7 +86,7 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
   }
 
   async function check(isFresh: boolean): Promise<NodeFacts> {
-    const { key, needs, fenceDevices: devices, starts: all } = update(isFresh);
+    const { key, needs, fenceDevices: devices, pvfs2 = null, starts: all } = update(isFresh);
     const open = all.filter(({ resource }) => {
       const known = results.get(resource)?.facts;
       // Once a running resource has passed, a later complaint about its standbys is a real one
@@ -93,7 +96,7 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
     const starts = open.toSorted((a, b) => urgencyOf(a) - urgencyOf(b)).slice(0, STARTS_MAX);
     const isKnown = !isFresh && machine?.key === key;
     if (!isKnown || starts.length > 0) {
-      const questions = isKnown ? NO_QUESTIONS : { needs, fenceDevices: devices };
+      const questions = isKnown ? NO_QUESTIONS : { needs, fenceDevices: devices, pvfs2 };
       const facts = await parts.check({ ...questions, starts, wallMs: clock.wallMs() });
       if (!isKnown) machine = { key, facts, atMs: clock.nowMs() };
       const keys = new Map(starts.map((one) => [one.resource, one.key]));
@@ -163,10 +166,14 @@ function planOf(cib: Cib, { node, clock, isWitness }: NodeCheckParts): Plan {
       (prerequisitesOf ??= prerequisitesIn(cib, needs.agents))(need.resource);
     return { ...need, ...call, prerequisites, secrets, key: JSON.stringify([need.name, call]) };
   });
+  const hasPvfs2 = needs.agents.some((need) => need.type === "PVFS2" && mayRunOn(need, node));
+  // The checks of PVFS2 also read the groups and constraints
+  const version = hasPvfs2 ? epochText(cib.version) : "";
   return {
     configuration: child(cib.root, "configuration"),
-    key: hashOf([needs, devices.map(({ parameters }) => parameters)]),
+    key: hashOf([needs, devices.map(({ parameters }) => parameters), version]),
     needs,
+    pvfs2: hasPvfs2 ? cib : null,
     fenceDevices: devices,
     starts,
   };
@@ -181,6 +188,7 @@ function faultsOf(facts: NodeFacts): readonly unknown[] {
     ...facts.wrongTools,
     ...facts.nfsServers,
     ...facts.lustreTargets,
+    ...facts.pvfs2Faults,
     // An agent's message may differ every time, so only the resource counts
     ...starts.filter(isFailedStart).map(({ resource }) => resource),
     ...problems,
@@ -193,7 +201,8 @@ function hasFault(facts: NodeFacts): boolean {
 
 /** Includes the disks, because only a comparison between nodes shows that one is wrong. */
 function digestOf(facts: NodeFacts): string | null {
-  const results = [...faultsOf(facts), ...facts.devices, ...facts.volumeGroups, ...facts.drbd];
+  const { devices, volumeGroups, drbd, pvfs2Layouts } = facts;
+  const results = [...faultsOf(facts), ...devices, ...volumeGroups, ...drbd, ...pvfs2Layouts];
   return results.length === 0 ? null : hashOf(results);
 }
 

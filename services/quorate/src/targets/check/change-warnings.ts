@@ -18,7 +18,7 @@ import type { CibOperation, CibSection } from "@quorate/wire";
 import { doubleMountWarnings } from "@quorate/health";
 import { overwrittenState, warningOf } from "@quorate/operations";
 import type { Cli } from "@quorate/cli";
-import { askAgents } from "@quorate/agent-discovery";
+import { askAgents, pvfs2Warnings } from "@quorate/agent-discovery";
 
 const WITH_RESOURCES: ReadonlySet<CibSection> = new Set(["all", "configuration", "resources"]);
 const WITH_MOUNTS: ReadonlySet<CibSection> = new Set([...WITH_RESOURCES, "rsc_defaults"]);
@@ -71,7 +71,10 @@ async function newAgentWarnings(
   const ids = new Set(resources.map((one) => one.attributes["id"]));
   const old = changedResources(after, before).filter((one) => ids.has(one.attributes["id"]));
   const known = new Set(agentWarnings(before, old, factsOf).map(({ message }) => message));
-  return agentWarnings(after, resources, factsOf).filter(({ message }) => !known.has(message));
+  return [
+    ...agentWarnings(after, resources, factsOf).filter(({ message }) => !known.has(message)),
+    ...(await pvfs2Warnings(cli.environment, { before, after, isLive: true })),
+  ];
 }
 
 /**
