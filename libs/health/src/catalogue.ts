@@ -707,6 +707,13 @@ export const OF_NODE = {
     accept: "possible",
     legacy: "none",
   },
+  "pvfs2-misplaced": {
+    summary:
+      "{resource} keeps {path} on {node} outside its file systems, so another node may not find its data",
+    remedy: "Follow docs/recipes/pvfs2.md#storage-on-a-nodes-own-disk",
+    accept: "possible",
+    legacy: "none",
+  },
   "old-store": {
     about: "a node's store is stale, as after a restore: it has no vote until it has caught up",
     summary: "{cause}",

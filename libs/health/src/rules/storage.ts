@@ -44,5 +44,6 @@ export function* storageFindings(
     if (fault === "space" || fault === "inodes")
       yield finding(`storage/${fault}`, { node, ...note });
     if (fault === "lmdb") yield finding("pvfs2-lmdb", { node, ...note });
+    if (fault === "misplaced") yield finding("pvfs2-misplaced", { node, ...note });
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Reads what Quorate's agents have noticed about the storage of their resources. An agent keeps the
+ * Reads what Quorate's agents have noticed about the storage of their resources. An agent keeps a
  * line `FAULT PATH` in `$HA_RSCTMP/storage-notes/RESOURCE` while the fault lasts, so the
  * policy-engine never touches a shared disk, which may hang.
  */
@@ -14,10 +14,10 @@ export function readStorageNotes(
   try {
     return readdirSync(directory)
       .toSorted()
-      .map((name) => {
-        const line = readFileSync(join(directory, name), "utf8");
-        const [, fault = "", path = ""] = /^(\S+) (.*)/.exec(line) ?? [];
-        return { resource: name.replace(/:\d+$/, ""), fault, path };
+      .flatMap((name) => {
+        const lines = readFileSync(join(directory, name), "utf8").matchAll(/^(\S+) (.*)/gm);
+        const resource = name.replace(/:\d+$/, "");
+        return [...lines].map(([, fault = "", path = ""]) => ({ resource, fault, path }));
       });
   } catch {
     return []; // a note was just removed

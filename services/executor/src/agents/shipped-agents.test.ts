@@ -193,10 +193,11 @@ describe("PVFS2", () => {
   test("a stop waits for all threads of the server", async () => {
     await newServer();
     // On SIGTERM only the main thread exits, as when another thread is stuck in a write
-    const code = `$0 = "@ARGV"; use threads; threads->create(sub { sleep 600 })->detach;
+    const code = `use threads; threads->create(sub { sleep 600 })->detach;
       $SIG{TERM} = sub { syscall(${process.arch === "x64" ? 60 : 93}, 0) };
       $| = 1; print "ready"; sleep 600`;
-    const server = spawn("perl", ["-e", code, "pvfs2-standin-server", join(home, "pid")]);
+    const words = ["-p", join(home, "pid"), "-a", "server1", join(home, "fs.conf")];
+    const server = spawn("perl", ["-e", code, "--", ...words]);
     onTestFinished(() => void server.kill("SIGKILL"));
     await once(server.stdout, "data");
     writeFileSync(join(home, "pid"), String(server.pid));
@@ -247,7 +248,8 @@ describe("PVFS2", () => {
     // These launches fail before the log is opened
     const silent = await agent.run("start", { parameters: { daemon: "/bin/false" } });
     expect(silent.exitReason).toBe(failed);
-    const early = await agent.run("start", { parameters: { alias: "unknown" } });
+    writeFileSync(conf, text.replace("DataStorageSpace", "Other"));
+    const early = await agent.run("start");
     expect(early.exitReason).toBe(`${failed}: no StorageSpace in the configuration`);
   });
 
@@ -335,8 +337,8 @@ describe("PVFS2", () => {
 });
 
 test.each([
-  { type: "PVFS2", task: "monitor", program: "grep" },
-  { type: "PVFS2", task: "stop", program: "grep" },
+  { type: "PVFS2", task: "monitor", program: "perl" },
+  { type: "PVFS2", task: "stop", program: "perl" },
   { type: "DemoAddress", task: "start", program: "flock" },
   { type: "DemoFilesystem", task: "start", program: "flock" },
 ])(

@@ -8,6 +8,8 @@
  * - `set LIFETIME NODE NAME VALUE DELAY` -> `ok`
  * - `delete LIFETIME NODE NAME DELAY` -> `ok`
  * - `storage check|record NODE RESOURCE META_ID DATA_ID` -> `ok VERDICT`, for the PVFS2 agent
+ * - `storage mounts NODE RESOURCE` -> `ok DIRECTORY ...`, the mount points that move with it
+ * - `storage twins NODE RESOURCE` -> `ok RESOURCE ...`, the others that name the same server
  *
  * LIFETIME is `reboot`, `private` or `forever`. DELAY is in milliseconds. An empty NODE means the
  * local node. `private` is like `reboot`, but only agents see the attribute. As in Pacemaker,
@@ -97,6 +99,7 @@ export async function answerAttributeCall(
 
 async function answerStorageCall(words: readonly string[], calls: StorageCalls): Promise<string> {
   const [, task, , resource = "", metaId = "", dataId = ""] = words;
+  if (task === "mounts" || task === "twins") return say("ok", ...calls[task](resource));
   if ((task !== "check" && task !== "record") || resource === "" || /\s/.test(words.join("")))
     return failure(EXIT.usage, "expected: storage check|record NODE RESOURCE META_ID DATA_ID");
   try {

@@ -1,4 +1,4 @@
-/** Answers the PVFS2 agent's questions about its storage space: deploy/ocf/lib/storage-id.pl. */
+/** Answers the PVFS2 agent's questions about its storage and its server: deploy/ocf/lib/pvfs2. */
 import { type Result, isQuorateError, ok } from "@quorate/core";
 import {
   type FoundStorage,
@@ -7,8 +7,10 @@ import {
   type StorageVerdict,
   UNIDENTIFIED,
   judgeStorage,
+  mountPointsOf,
   storageRecords,
   storageText,
+  twinsOf,
   withStorageRecord,
 } from "@quorate/pvfs2";
 import { documentsRefusal } from "@quorate/replica";
@@ -17,11 +19,13 @@ import type { Requests } from "./submit-to-log.ts";
 
 type Answer = Result<StorageVerdict, string>;
 
-/** Both calls reject if they need the cluster's agreement and cannot get it. */
+/** `check` and `record` reject if they need the cluster's agreement and cannot get it. */
 export interface StorageCalls {
   readonly check: (found: FoundStorage) => Promise<Answer>;
   /** Records a space that the server has opened, unless another one is on record. */
   readonly record: (found: FoundStorage) => Promise<Answer>;
+  readonly mounts: (resource: string) => readonly string[];
+  readonly twins: (resource: string) => readonly string[];
 }
 
 /** All servers record their first start at once, and at least one wins each round. */
@@ -35,6 +39,8 @@ export function createStorageCalls(
     storageRecords(engine.replica.documents.get(STORAGE_DOCUMENT)?.text, engine.replica);
   const judge = (found: FoundStorage): Answer => judgeStorage(records(), found, engine.replica.cib);
   return {
+    mounts: (resource) => mountPointsOf(engine.replica.cib, resource),
+    twins: (resource) => twinsOf(engine.replica.cib, resource),
     async check(found) {
       // A failover does not wait for the leader, and one of two nodes may restart without quorum
       const local = judge(found);

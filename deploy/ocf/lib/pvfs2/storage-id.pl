@@ -3,16 +3,16 @@
 #   perl storage-id.pl check META_DIRECTORY DATA_DIRECTORY     writes nothing
 #   perl storage-id.pl record META_DIRECTORY DATA_DIRECTORY    gives the space an id, and records it
 #
-# Prints the verdict of libs/pvfs2/src/storage-records.ts. Otherwise it reports an exit reason, and
-# exits with 65 if the storage is provably wrong. A directory that is not known is an empty string.
+# Prints the verdict of libs/pvfs2/src/storage-records.ts. If the storage is provably wrong, it prints
+# why and exits with 65. After any other failure it reports an exit reason. A directory that is not
+# known is an empty string.
 use strict;
 
-our ($is_library, $ATTRIBUTES, $OCF_ERR_GENERIC);
+our $OCF_ERR_GENERIC;
 
 BEGIN {
     my $folder = (__FILE__ =~ m{^/} ? '' : './') . __FILE__ =~ s{[^/]*\z}{}r;
-    $is_library = 1;
-    require "$folder$_" for qw(../tools/quorate-tool agent.pl);
+    require "$folder$_" for qw(../agent.pl request.pl);
 }
 
 my $ID_FILE = 'quorate-storage-id';
@@ -64,13 +64,7 @@ sub write_ids {
 
 sub ask {
     my ($verb, @found) = @_;
-    my $line = join ' ', map { encoded($_) } 'storage', $verb, '', $ENV{OCF_RESOURCE_INSTANCE}, @found;
-    my $answer;
-    do {
-        my $socket = connected($ATTRIBUTES);
-        $answer = $socket ? said($socket, $line, int(left_ms() / 1000)) : '';
-    } while ($answer eq '' && waits_for_restart());
-    my ($kind, $value, $text) = map { decoded($_) } split ' ', $answer;
+    my ($kind, $value, $text) = request($verb, @found);
     finish($OCF_ERR_GENERIC, "cannot $verb the storage: the policy-engine does not answer")
         if !defined $value;
     return $value if $kind eq 'ok';
@@ -78,6 +72,7 @@ sub ask {
     return 'existing' if $value == $USAGE;
     finish($OCF_ERR_GENERIC, "cannot $verb the storage: set its paths in fsconfig, not in an Include")
         if $value == $WRONG && grep { $_ eq '' } @directories;
-    finish($WRONG, $text) if $value == $WRONG;
-    finish($OCF_ERR_GENERIC, "cannot $verb the storage: $text");
+    finish($OCF_ERR_GENERIC, "cannot $verb the storage: $text") if $value != $WRONG;
+    print "$text\n";
+    exit $WRONG;
 }
