@@ -5,6 +5,7 @@
 use strict;
 
 my $NAME_LENGTH_MAX = 15; # of a program's name in /proc
+my $KERNEL_THREAD = 0x0020_0000; # Linux: PF_KTHREAD
 my $TWINS_MS = 2_000;
 my %OPTION = (a => 'alias', p => 'pidfile');
 my %DEFAULT = (port => '3334', HA_RSCTMP => '/run/resource-agents');
@@ -52,10 +53,15 @@ sub server_process {
     return if !$is_server;
     my %environment = map { /^([^=]+)=(.*)/s } split /\0/, proc_text("$process->{task}/environ");
     my $launch = launch_of(\%environment);
-    my $is_ours = $launch->{resource} ne '' && $launch->{fsconfig} ne ''
-        ? is_our_launch($launch, $command)
-        : is_our_command($command, $process);
-    return $is_ours ? $process : ();
+    return is_our_launch($launch, $command) ? $process : () if is_by_agent($launch, $command);
+    return is_our_command($command, $process) ? $process : ();
+}
+
+# An administrator's shell may still have the variables with which they tried out the agent.
+sub is_by_agent {
+    my ($launch, $command) = @_;
+    return 0 if $launch->{resource} eq '' || $launch->{fsconfig} eq '';
+    return $command->{alias} eq $launch->{alias} || $command->{pidfile} ne '' || $launch->{alias} eq '';
 }
 
 # Judges a server that an agent has started. One mistyped parameter can make a resource resemble its
@@ -169,12 +175,13 @@ sub parse_command {
     return \%command;
 }
 
-# Returns undef if the process has ended. `task` is the directory in /proc of a thread that still
-# runs. Source: proc(5), /proc/pid/stat.
+# Returns undef if the process has ended, or is the kernel's. `task` is the directory in /proc of a
+# thread that still runs. Source: proc(5), /proc/pid/stat.
 sub process_status {
     my ($pid) = @_;
     my ($name, $rest) = proc_text("$pid/stat") =~ /^\d+ \((.*)\) (.*)/s or return undef;
-    my ($state, $threads, $started) = (split ' ', $rest)[0, 17, 19];
+    my ($state, $flags, $threads, $started) = (split ' ', $rest, 21)[0, 6, 17, 19];
+    return undef if $flags & $KERNEL_THREAD;
     # A zombie has ended, unless another of its threads remains, such as one stuck in a write.
     return undef if $state =~ /[ZX]/ && $threads <= 1;
     my $task = $pid;

@@ -118,6 +118,7 @@ test.each([
   "SERVER fs.conf -a s1",
   "SERVER -p $PWD/other.pid -a s1 ./copy.conf",
   "perl SERVER -a s1 fs.conf",
+  "OCF_RESOURCE_INSTANCE=daemon2 OCF_RESKEY_fsconfig=x OCF_RESKEY_alias=s2 SERVER -a s1 fs.conf",
 ])("a server that was started as `%s` is monitored and stopped", async (line) => {
   copyFileSync(join(dir, "fs.conf"), join(dir, "copy.conf"));
   await startByHand(line);
