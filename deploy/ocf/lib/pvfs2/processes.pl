@@ -54,7 +54,7 @@ sub server_process {
     my %environment = map { /^([^=]+)=(.*)/s } split /\0/, proc_text("$process->{task}/environ");
     my $launch = launch_of(\%environment);
     return is_our_launch($launch, $command) ? $process : () if is_by_agent($launch, $command);
-    return is_our_command($command, $process) ? $process : ();
+    return is_our_command($command, $process, $environment{PWD} // '') ? $process : ();
 }
 
 # An administrator's shell may still have the variables with which they tried out the agent.
@@ -97,14 +97,17 @@ sub is_twin {
 
 # Judges a server that was started by hand. Another file system may use the same alias.
 sub is_our_command {
-    my ($command, $process) = @_;
+    my ($command, $process, $directory) = @_;
     # A wrapper that clears the environment may also choose the alias.
     return $command->{pidfile} eq $OWN->{pidfile} && $OWN->{alias} eq '' && has_our_port($process)
         if !has_our_alias($command);
-    my $file = own_file();
-    return 1 if ($file =~ m{^/} && $command->{file} eq $file) || has_our_port($process);
-    # The server has left the directory of a relative path. It may be starting or ending.
-    return base_of($command->{file}) eq base_of($file) && !@{ listeners_of($process->{task}) // [] };
+    # The server has left the directory in which it was started. sudo does not pass its name on.
+    my $file = $command->{file} =~ m{^/} || $directory eq '' ? $command->{file} : "$directory/$command->{file}";
+    return 1 if ($file =~ m{^/} && plain_path($file) eq own_file()) || has_our_port($process);
+    return 0 if base_of($file) ne base_of(own_file());
+    # It may be starting or ending, or `ip` may be mistyped.
+    my @ports = map { $_->{port} } @{ listeners_of($process->{task}) // [] };
+    return !@ports || ($file !~ m{^/} && grep { $_ eq $OWN->{port} } @ports);
 }
 
 sub names_our_server {

@@ -10,9 +10,10 @@ my $ANY = '0.0.0.0';
 sub listeners_of {
     my ($pid) = @_;
     opendir(my $descriptors, "/proc/$pid/fd") or return undef;
+    my @inodes = map { (readlink("/proc/$pid/fd/$_") // '') =~ /^socket:\[(\d+)\]\z/ } readdir $descriptors;
+    return [] if !@inodes; # reading the table takes milliseconds
     my %listener = all_listeners();
-    my %is_open = map { (readlink("/proc/$pid/fd/$_") // '') => 1 } readdir $descriptors;
-    return [map { $listener{$_} } grep { $is_open{"socket:[$_]"} } sort keys %listener];
+    return [map { $listener{$_} // () } @inodes];
 }
 
 # Returns the listening sockets of this network namespace, by inode. Source: proc(5).

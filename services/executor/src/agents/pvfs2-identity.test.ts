@@ -145,6 +145,16 @@ test.each(["--alias s1", "--alias=s1", "--al s1", "-das1", "-da s1"])(
   },
 );
 
+test.each(["SERVER", "env -u PWD SERVER"])(
+  "a server that was started as `%s` with a relative path is found although ip is wrong",
+  async (program) => {
+    await startByHand(`${program} -a s1 ./fs.conf`);
+    const slip = { ip: "127.0.0.2" };
+    expect(await acts(1, "monitor stop", slip)).toMatch(/^1 .* does not listen on .* 0$/);
+    expect(processes()).toEqual([]);
+  },
+);
+
 test("a server of PVFS2 2.6 is recognised by its own file", async () => {
   writeFileSync(join(dir, "fs.conf"), "");
   for (const at of [1, 2]) {
