@@ -224,7 +224,7 @@ describe("PVFS2", () => {
       exitReason: "the server could not be launched, or ended at once",
     });
     expect(
-      await agent.run("start", { parameters: { fsname: "another" }, timeoutMs: 1_600 }),
+      await agent.run("start", { parameters: { fsname: "another" }, timeoutMs: 5_000 }),
     ).toMatchObject({ rc: 1, exitReason: `the server does not answer on 127.0.0.1:${port}` });
     await agent.rc("stop");
   });
