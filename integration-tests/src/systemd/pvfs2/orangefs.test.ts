@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { ip } from "../../testbed/bridge.ts";
 import { type Cleanups, runCleanups } from "../../testbed/cleanups.ts";
 import { mustRun } from "../../testbed/run-setup-command.ts";
@@ -107,6 +107,168 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
       "lost+found\n",
     );
     expect(switchedOff()).toEqual([]);
+  });
+
+  describe("slips", () => {
+    afterEach(() => expect(switchedOff()).toEqual([]));
+
+    test("a mistyped mount point creates no storage, even after replace-storage", async () => {
+      await whileWriting("mistyped mount point", async () => {
+        try {
+          const said = await change("resource update server1_fs directory=/san/22");
+          expect(said).toContain("holds /san/2/data");
+          await untilFailedEverywhere("server1_daemon");
+          expect(await quorate("status -1")).not.toContain("replace-storage");
+          await quorate("pvfs2 replace-storage server1_daemon");
+          await quorate("resource cleanup server1_daemon");
+          await untilFailedEverywhere("server1_daemon");
+          expect(await quorate("status -1")).toContain("no storage space is created");
+          expect((await onAll("ls -A /san/2 2>/dev/null || true")).join("")).toBe("");
+        } finally {
+          await change("resource update server1_fs directory=/san/2");
+        }
+        await repair();
+      });
+    });
+
+    test("a server that was started by hand is stopped when it moves", async () => {
+      const node = await holder(2);
+      await whileWriting("started by hand", async () => {
+        await quorate("resource set-meta server2 maintenance true");
+        try {
+          await idle();
+          await on(node, `kill ${await pidOf(2, node)}`);
+          await expect.poll(() => pidOf(2, node), SLOWLY).toBe("");
+          await on(node, `cd /etc/pvfs2 && pvfs2-server pvfs2-fs.conf --alias ${aliasOf(2)}`);
+          await expect
+            .poll(() => on(node, `${checkOf(2)} && echo up || true`), SLOWLY)
+            .toBe("up\n");
+        } finally {
+          await quorate("resource set-meta server2 maintenance false");
+        }
+        const pid = await pidOf(2, node);
+        await idle();
+        expect(await pidOf(2, node), "the probe adopts it").toBe(pid);
+        await moveAway(2);
+        expect(await pidOf(2, node)).toBe("");
+      });
+    });
+
+    test("a server behind a wrapper is stopped when it moves", async () => {
+      const wrapper = "/usr/local/bin/start-store";
+      await onAll(
+        `printf '#!/bin/sh\\nexec pvfs2-server "$@"\\n' >${wrapper}; chmod +x ${wrapper}`,
+      );
+      await whileChanged(
+        "wrapper",
+        [`server2_daemon daemon=${wrapper}`],
+        ["server2_daemon daemon="],
+        async () => {
+          await healthy();
+          const node = await holder(2);
+          await moveAway(2);
+          expect(await pidOf(2, node)).toBe("");
+        },
+      );
+    });
+
+    test.each([
+      ["/run/pvfs2.pid", "/run/pvfs2.pid"],
+      ["/run/fs-10", "/run/fs-1"],
+    ])("a server with the pid file %s outlasts a visitor with %s", async (first, second) => {
+      const pidFiles = (...paths: string[]) =>
+        paths.map((path, at) => `server${at + 1}_daemon pidfile=${path}`);
+      await whileChanged("pid files", pidFiles(first, second), pidFiles("", ""), async (said) => {
+        expect(said.includes("both use the pid file")).toBe(first === second);
+        await healthy();
+        const node = await holder(1);
+        const pid = await pidOf(1, node);
+        await quorate(`resource move server2 ${node}`);
+        await idle();
+        expect([await holder(1), await holder(2)]).toEqual([node, node]);
+        await moveAway(2);
+        expect(await pidOf(1, node)).toBe(pid);
+      });
+    });
+
+    test("a hung server fails although its ip names the neighbour", async () => {
+      const [node, neighbour] = [await holder(1), await holder(2)];
+      const [hung, pid] = [await pidOf(1, node), await pidOf(2, neighbour)];
+      await whileWriting("ip of the neighbour", async () => {
+        try {
+          await on(node, `kill -STOP ${hung}`);
+          const agent = `OCF_RESOURCE_INSTANCE=server1_daemon HA_RSCTMP=/run/quorate/agents \
+            OCF_RESKEY_fsconfig=${CONF} OCF_RESKEY_alias=${aliasOf(1)} OCF_RESKEY_ip=10.77.0.103 \
+            /usr/lib/quorate/deploy/ocf/quorate/PVFS2`;
+          expect(await on(node, `${agent} monitor 2>&1; echo $?`)).toMatch(
+            /does not listen.*\n1\n/,
+          );
+          const said = await change("resource update server1_daemon ip=10.77.0.103");
+          expect(said).toContain("both have the address 10.77.0.103:3334");
+          await untilFailedEverywhere("server1_daemon");
+        } finally {
+          await change("resource update server1_daemon ip=10.77.0.102");
+        }
+        await repair();
+      });
+      expect(await pidOf(2, neighbour)).toBe(pid);
+    });
+
+    test("a daemon before its disk does not start, and creates nothing", async () => {
+      await on(
+        "node1",
+        String.raw`quorate cib query >good.xml; perl -0pe \
+        's|(<primitive[^>]* id="server1_fs".*?</primitive>)(\s*)(<primitive.*?</primitive>)|$3$2$1|s' good.xml >bad.xml`,
+      );
+      await whileWriting("daemon before its disk", async () => {
+        try {
+          const warning = "server1_daemon needs server1_fs, but may start before it";
+          expect(await change("cib replace bad.xml")).toContain(warning);
+          expect(await readiness()).toContain(warning);
+          await whileStopped(1, async () => undefined);
+          await untilFailedEverywhere("server1_daemon");
+          expect(await quorate("status -1")).not.toContain("replace-storage");
+          expect((await onAll("ls -A /san/2 2>/dev/null || true")).join("")).toBe("");
+        } finally {
+          await change("cib replace good.xml");
+        }
+        await repair();
+      });
+    });
+
+    test("a group without order is reported", async () => {
+      await whileWriting("ordered=false", async () => {
+        try {
+          const warning = "server1_daemon needs server1_fs, but may start before it";
+          expect(await change("resource update server1 meta ordered=false")).toContain(warning);
+          expect(await readiness()).toContain(warning);
+          await quorate(`resource ban server1 ${await holder(1)}`).catch(() => undefined);
+          await idle();
+        } finally {
+          await quorate("resource set-meta server1 ordered true");
+          await quorate("resource clear server1");
+        }
+        await repair();
+      });
+    });
+
+    test("a spare with an outdated fs.conf is not counted on", async () => {
+      const taken = await holders();
+      const spare = NODES.find((node) => !taken.includes(node))!;
+      await whileWriting("outdated fs.conf", async () => {
+        await on(spare, `cp ${CONF} current.conf; sed -i '/Alias ${aliasOf(3)}/d' ${CONF}`);
+        try {
+          const said = await readiness();
+          expect(said).toContain(`has no Alias ${aliasOf(3)}`);
+          expect(said).toContain("has other servers, paths or handles");
+          await moveAway(3);
+          expect(await holder(3)).not.toBe(spare);
+        } finally {
+          await on(spare, `cp current.conf ${CONF}`);
+        }
+        await repair();
+      });
+    });
   });
 
   test("an address leaves a pulled cable, and returns after a restart of the switch", async () => {
@@ -273,6 +435,56 @@ async function whileWriting(
     .toEqual([]);
 }
 
+/** Updates resources under writers, runs `check` with the commands' output, and updates them back. */
+async function whileChanged(
+  title: string,
+  slips: readonly string[],
+  corrections: readonly string[],
+  check: (said: string) => Promise<unknown>,
+): Promise<void> {
+  await whileWriting(title, async () => {
+    try {
+      let said = "";
+      for (const slip of slips) said += await change(`resource update ${slip}`);
+      await idle();
+      await check(said);
+    } finally {
+      for (const correction of corrections) await change(`resource update ${correction}`);
+    }
+    await idle();
+    await repair();
+  });
+}
+
+/** Returns the warnings too. */
+function change(line: string): Promise<string> {
+  return quorate(`${line} --force 2>&1`);
+}
+
+async function readiness(): Promise<string> {
+  return (await quorate("readiness || true")).replaceAll(/\s+/g, " ");
+}
+
+async function untilFailedEverywhere(id: string): Promise<void> {
+  await expect.poll(() => failedStarts(id), SLOWLY).toHaveLength(NODES.length);
+  await idle();
+}
+
+async function moveAway(server: number): Promise<void> {
+  const node = await holder(server);
+  await quorate(`resource clear server${server}`);
+  await untilRestart(server, () => quorate(`resource ban server${server} ${node}`));
+  await idle();
+  await quorate(`resource clear server${server}`);
+}
+
+/** Finds a server without the agent. Returns "" if it does not run on the node. */
+async function pidOf(server: number, node: string): Promise<string> {
+  const search = `for p in /proc/[0-9]*; do grep -qsx pvfs2-server $p/comm &&
+    grep -qsxz ${aliasOf(server)} $p/cmdline && basename $p; done; true`;
+  return (await on(node, search)).trim();
+}
+
 /** Undoes what a fault, or a failed case, has left behind. */
 async function repair(): Promise<void> {
   for (const lun of site.luns) lun.setDead(false);
@@ -332,6 +544,9 @@ async function failedStarts(id: string): Promise<readonly unknown[]> {
   return failedOperations.filter(({ resource, task }) => resource === id && task === "start");
 }
 
+const aliasOf = (server: number) => `virtualnode${server + 1}_tcp3334`;
+const checkOf = (server: number) =>
+  `timeout 5 pvfs2-check-server -h virtualnode${server + 1} -f pvfs2-fs -n tcp -p 3334`;
 const holders = () => Promise.all(HOMES.map((_, server) => holder(server)));
 const conditions = async () => (await site.cluster.status()).conditions?.map(({ kind }) => kind);
 const switchedOff = () => site.switchedOff.slice(offMark);
