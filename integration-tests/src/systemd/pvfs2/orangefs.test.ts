@@ -271,6 +271,62 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
     });
   });
 
+  describe("wrong devices", () => {
+    afterEach(() => expect(switchedOff()).toEqual([]));
+    const device = (server: number, lun: number) =>
+      `server${server}_fs device=LABEL=${LABEL}${lun}`;
+
+    test("the neighbour's LUN is not mounted a second time", async () => {
+      const node = await holder(2);
+      const [pid, mark] = [await pidOf(2, node), site.cluster.events.mark()];
+      await whileChanged("neighbour's LUN", [device(1, 3)], [device(1, 2)], async () => {
+        await expect.poll(conditions, SLOWLY).toContain("action-held");
+        expect(await mountsOf(3)).toEqual([`${node}:/san/3`]);
+        expect(effectsSince(site.cluster, mark).starts).not.toHaveProperty("server1_fs");
+      });
+      expect(await pidOf(2, node)).toBe(pid);
+    });
+
+    test("two swapped LUNs are each mounted once, and start no server", async () => {
+      await on(
+        "node1",
+        String.raw`quorate cib query >good.xml
+        perl -pe 's/(LABEL=${LABEL})([23])/$1 . (5 - $2)/ge' good.xml >bad.xml`,
+      );
+      await whileWriting("swapped LUNs", async () => {
+        const mark = site.cluster.events.mark();
+        let isSwapped = true;
+        const watch = async (): Promise<readonly string[][]> => {
+          const twice = [];
+          // oxlint-disable-next-line no-unmodified-loop-condition -- the case ends it
+          while (isSwapped) {
+            for (const lun of [2, 3]) {
+              // The nodes are not read at one moment, so only a second reading proves it
+              const [first, second] = [await mountsOf(lun), await mountsOf(lun)];
+              const lasting = first.filter((one) => second.includes(one));
+              if (lasting.length > 1) twice.push(lasting);
+            }
+          }
+          return twice;
+        };
+        const watched = watch();
+        try {
+          await change("cib replace bad.xml");
+          await expect.poll(() => quorate("status -1"), SLOWLY).toContain("the storage belongs to");
+          await idle();
+          const { starts } = effectsSince(site.cluster, mark);
+          expect(Object.keys(starts).filter((id) => id.endsWith("_daemon"))).toEqual([]);
+        } finally {
+          await change("cib replace good.xml");
+          await idle();
+          isSwapped = false;
+        }
+        expect(await watched).toEqual([]);
+        await repair();
+      });
+    });
+  });
+
   test("an address leaves a pulled cable, and returns after a restart of the switch", async () => {
     for (const [at, node] of NODES.entries())
       await plugIntoSecond(node, site.cluster.machine(node).root, `192.0.2.${at + 1}`);
@@ -476,6 +532,14 @@ async function moveAway(server: number): Promise<void> {
   await untilRestart(server, () => quorate(`resource ban server${server} ${node}`));
   await idle();
   await quorate(`resource clear server${server}`);
+}
+
+/** Returns `NODE:DIRECTORY` for each mount of a LUN. */
+async function mountsOf(lun: number): Promise<string[]> {
+  const tables = await onAll(`grep '^${site.luns[lun - 1]!.device} ' /proc/mounts || true`);
+  return NODES.flatMap((node, at) =>
+    (tables[at]!.match(/(?<=^\S+ )\S+/gm) ?? []).map((directory) => `${node}:${directory}`),
+  );
 }
 
 /** Finds a server without the agent. Returns "" if it does not run on the node. */
