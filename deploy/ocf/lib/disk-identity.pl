@@ -5,11 +5,11 @@
 # system whose report it was granted. Another cluster manager neither asks for reports nor grants.
 use strict;
 
-our $OCF_OTHER_DISK;
+our ($OCF_ERR_GENERIC, $OCF_OTHER_DISK);
 
 my $LOOKUP_MS = 2_000;
 # util-linux: blkid(8).
-my $BLKID_AMBIGUOUS = 8;
+my ($BLKID_NOT_FOUND, $BLKID_AMBIGUOUS) = (2, 8);
 my ($UUID_LENGTH_MAX, $VALUE_LENGTH_MAX) = (128, 256);
 my %IS_CLUSTERED = map { $_ => 1 } qw(gfs2 ocfs2);
 # File systems that neither a mount nor fsck can change.
@@ -27,10 +27,12 @@ sub require_grant {
     return '' if !$is_prepared && !may_have_signature($device);
     my $run = sub { in_time("device $device", @_) };
     $run->('blockdev', '--flushbufs', $device) if !$is_prepared;
-    my $report = describe_disk($device, $run, wants_read_only());
-    return '' if $report eq '';
-    print_report($report);
+    my $report = describe_disk($device, parameter('fstype'), $run, wants_read_only());
     my $granted = manager_says('quorate_disk');
+    finish($OCF_ERR_GENERIC, "blkid cannot identify a file system on $device")
+        if !defined $report && $granted ne '';
+    return '' if !length $report;
+    print_report($report);
     return $report if $granted eq '' || $granted eq $report;
     finish($OCF_OTHER_DISK, "the cluster has yet to allow the file system on $device");
 }
@@ -52,7 +54,8 @@ sub report_mount {
     if (!defined $report || !manager_says('interval')) {
         my $run = sub { run_program(least(left_ms(), $LOOKUP_MS), @_) };
         my $is_read_only = wants_read_only() && is_read_only($mount);
-        $report = describe_disk($mount->{source}, $run, $is_read_only) || $report // '';
+        my $found = describe_disk($mount->{source}, $mount->{fstype}, $run, $is_read_only);
+        $report = $found || $report // '';
         keep_report($mount, $report);
     }
     print_report($report) if $report ne '';
@@ -83,10 +86,11 @@ sub print_report {
     syswrite STDOUT, "quorate-disk: $report\n";
 }
 
-# Returns the report for a device, or '' if it has no UUID or needs no holder. $run runs a program.
+# Returns the report for a device, '' if it has no UUID or needs no holder, or undef if it could not
+# be read. $fstype is the expected type. $run runs a program.
 sub describe_disk {
-    my ($device, $run, $is_read_only) = @_;
-    my ($uuid, $type) = read_signature($device, $run);
+    my ($device, $fstype, $run, $is_read_only) = @_;
+    my ($uuid, $type) = read_signature($device, $fstype, $run) or return undef;
     return '' if $uuid eq '' || $IS_IMMUTABLE{$type};
     # fsck.btrfs does nothing.
     my $is_checked = needs_fsck() && !has_option('loop')
@@ -104,16 +108,26 @@ sub describe_disk {
         map { "$_->[0]=" . as_word($_->[1], $VALUE_LENGTH_MAX) } grep { $_->[1] ne '' } @fields);
 }
 
-# Returns the UUID and the type that are on the disk. Each is '' if it is unknown.
+# Returns the UUID and the type that are on the disk. Each is '' if the disk has none. Returns an
+# empty list if the disk could not be read.
 sub read_signature {
-    my ($device, $run) = @_;
+    my ($device, $fstype, $run) = @_;
     my @words = qw(blkid -p -o export -s UUID -s TYPE);
     my ($code, $text) = $run->(@words, qw(-u filesystem --), $device);
     # The remains of an earlier file system do not keep mount from using the configured type.
     ($code, $text) = $run->(@words, '-n', parameter('fstype'), '--', $device)
         if ($code // 0) == $BLKID_AMBIGUOUS && parameter('fstype') ne '';
-    my %tag = ($code // 1) == 0 ? $text =~ /^(UUID|TYPE)=(.*)$/mg : ();
+    return if !defined $code || ($code != 0 && $code != $BLKID_NOT_FOUND);
+    my %tag = $code == 0 ? $text =~ /^(UUID|TYPE)=(.*)$/mg : ();
+    # blkid also finds nothing after an I/O error.
+    return if !%tag && must_have_signature($fstype);
     return map { $tag{$_} // '' } qw(UUID TYPE);
+}
+
+sub must_have_signature {
+    my ($fstype) = @_;
+    return 0 if has_option('offset');
+    return $fstype =~ /^(?:auto)?\z/ || is_disk_type($fstype);
 }
 
 sub wants_read_only {

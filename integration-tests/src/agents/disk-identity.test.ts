@@ -39,6 +39,13 @@ function pretend(type: string): string {
     mount --bind stand-ins/blkid "$(command -v blkid)"`;
 }
 
+/** Replaces blkid with a shell script. */
+function fakeBlkid(script: string): string {
+  return `printf '#!/bin/sh\\n%s\\n' '${script}' >stand-ins/blkid
+    chmod 755 stand-ins/blkid
+    mount --bind stand-ins/blkid "$(command -v blkid)"`;
+}
+
 /** Gives the loop device these files in /sys. */
 function inSys(files: Record<string, string>): string {
   const lines = Object.entries(files).map(([name, text]) => `echo '${text}' >$disk/${name}`);
@@ -100,6 +107,24 @@ describe.runIf(canCompareAgents)("the identity of a disk", () => {
       code: OCF_EXIT.otherDisk,
       disk: `uuid=${OTHER_UUID}`,
     });
+  });
+
+  test.each([
+    ["finds nothing", "exit 2", "ext4"],
+    ["finds nothing of any type", "exit 2", ""],
+    ["finds only a partition entry", "exit 0", "ext4"],
+    ["is killed", "kill -9 $$", "ext4"],
+    ["cannot be run", "exit 127", "ext4"],
+  ])("a start fails and changes nothing if blkid %s", async (_, script, fstype) => {
+    await sandbox.shell(`${EXT4}; ${fakeBlkid(script)}`);
+    const before = await checksum();
+    const start = await call("start", { fstype, CRM_meta_quorate_disk: "none" });
+    expect([start, await checksum()]).toEqual([{ code: 1, disk: null }, before]);
+  });
+
+  test("before the cluster grants disks, a start mounts even if blkid fails", async () => {
+    await sandbox.shell(`${EXT4}; ${fakeBlkid("exit 2")}`);
+    expect(await call("start")).toEqual({ code: 0, disk: null });
   });
 
   test("without a grant to compare, the start mounts what it finds", async () => {
