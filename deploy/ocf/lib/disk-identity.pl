@@ -45,7 +45,8 @@ sub may_have_signature {
 }
 
 # Reports the file system of a mount. A recurring monitor repeats the last report, since it must not
-# wait for the disk. An action does not fail for lack of a report.
+# wait for the disk. Only a successful reading is kept, so the next monitor repeats a failed one.
+# An action does not fail for lack of a report.
 sub report_mount {
     my ($mount) = @_;
     return if !$ENV{QUORATE_REPORT_DISK} || !holds_disk($mount);
@@ -56,7 +57,7 @@ sub report_mount {
         my $is_read_only = wants_read_only() && is_read_only($mount);
         my $found = describe_disk($mount->{source}, $mount->{fstype}, $run, $is_read_only);
         $report = $found || $report // '';
-        keep_report($mount, $report);
+        keep_report($mount, $report) if defined $found;
     }
     print_report($report) if $report ne '';
 }

@@ -97,6 +97,19 @@ describe.runIf(canCompareAgents)("the identity of a disk", () => {
     expect(await call("monitor", parameters)).toEqual({ code: 0, disk: REPORT });
   });
 
+  test.each([
+    ["fails", "exit 2"],
+    ["times out", "exec sleep 10"],
+  ])("the next monitor reads the disk again if blkid %s", async (_, script) => {
+    await sandbox.shell(EXT4);
+    await call("start", {}, false);
+    const recurring = { CRM_meta_interval: "10000" };
+    await sandbox.shell(fakeBlkid(script));
+    expect(await call("monitor", recurring)).toEqual({ code: 0, disk: null });
+    await sandbox.shell(`umount -l "$(command -v blkid)"`);
+    expect(await call("monitor", recurring)).toEqual({ code: 0, disk: REPORT });
+  });
+
   test("a start reads past the cache", async () => {
     // The open device keeps its cached blocks, while the image changes as a LUN would
     await sandbox.shell(`${EXT4}
