@@ -20,8 +20,11 @@ export interface DiskFacts {
   /** The `configuration` section of the CIB. */
   readonly configuration: XmlElement;
   readonly isLost: (node: NodeName) => boolean;
-  /** True if the primitive has had its `device` since before the cluster counted disks. */
-  readonly predatesRule: (primitive: ResourceId) => boolean;
+  /**
+   * True if the primitive has had its `device` since before the cluster counted disks, and is not
+   * known to have had another UUID than that of the mount.
+   */
+  readonly predatesRule: (primitive: ResourceId, mount: Mount) => boolean;
 }
 
 /** `tolerated`: only the age of the two resources suggests that their disks are copies. */
@@ -59,7 +62,8 @@ export class DiskRule {
     if (isSameLun(uses)) return "conflicting";
     if (uses.some(({ hasCopies, isPerNode }) => hasCopies || (isSibling && isPerNode)))
       return "compatible";
-    return [a, b].map(primitiveOf).every(predatesRule) ? "tolerated" : "conflicting";
+    const areEarlier = [a, b].every((one) => predatesRule(primitiveOf(one), one));
+    return areEarlier ? "tolerated" : "conflicting";
   }
 }
 

@@ -158,6 +158,6 @@ export { maintenanceSettings } from "./state/maintenance-settings.ts";
 export { lastUnwatchedTransition, needsRecheck } from "./state/rechecks.ts";
 export { withHistory } from "./state/status-section.ts";
 export { heldUuids } from "./state/held-disks.ts";
-export { lastDisk } from "./state/last-disks.ts";
+export { hasOtherUuid, lastDisk } from "./state/last-disks.ts";
 export { holderDefinition } from "./state/holder-definitions.ts";
 export type { DoubtfulCopy, Rechecks } from "./state/ledger-notes.ts";

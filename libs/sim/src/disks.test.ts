@@ -169,6 +169,23 @@ test("the end of an upgrade learns the disks, and restarts nothing", () => {
   expect(on("a")).toEqual([]);
 });
 
+test("resources from before the upgrade are no copies if a device leads to another UUID", () => {
+  const { run, on, conditions } = servers({ featureLevel: 8 }, ["vda", "vdb"]);
+  run(3_000, "upgrade-finish");
+  run(12_000, "swap-links vda vdb", "restart-resource a");
+  expect([on("a"), on("b")]).toEqual([[], ["n2"]]);
+  expect(conditions()).toMatchObject([{ reason: "disk" }]);
+});
+
+test("resources from before the upgrade are no copies after one has taken the other's disk", () => {
+  const { run, on, uuids } = servers({ featureLevel: 8 }, ["vda", "vdb"]);
+  run(3_000, "upgrade-finish");
+  run(3_000, "disable b");
+  run(6_000, "swap-links vda vdb", "restart-resource a");
+  run(6_000, "restore-links", "enable b");
+  expect([uuids("a"), on("b")]).toEqual([["vdb"], []]);
+});
+
 test("copies from before the upgrade keep working, with a warning, until a device changes", () => {
   const { run, on, conditions } = servers({ featureLevel: 8 }, ["lun0", "lun0-copy"]);
   run(3_000, "upgrade-finish");

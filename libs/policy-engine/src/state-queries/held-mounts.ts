@@ -1,13 +1,14 @@
 /** Reads the facts for the interlock's rule on disks from the replica. */
 import type { XmlElement } from "@quorate/cib";
 import { DiskRule, type PossibleMount } from "@quorate/interlock";
-import { type Holder, type Replica, isLost } from "@quorate/replica";
+import { type Holder, type Replica, hasOtherUuid, isLost } from "@quorate/replica";
 
 export function diskRuleOf(replica: Replica, configuration: XmlElement): DiskRule {
   return new DiskRule({
     configuration,
     isLost: (node) => isLost(replica, node),
-    predatesRule: (id) => replica.notes.earlierDevices.has(id),
+    predatesRule: (id, mount) =>
+      replica.notes.earlierDevices.has(id) && !hasOtherUuid(replica, id, mount),
   });
 }
 

@@ -1,7 +1,7 @@
 /**
  * The file system resources that were configured before the cluster counted disks. Two of them with
- * one UUID may be copies that have always worked, so they are exempt until either `device` changes.
- * Source: docs/internals/disks.md.
+ * one UUID may be copies that have always worked, so they are exempt until the `device` or the
+ * UUID of either one changes. Source: docs/internals/disks.md.
  */
 import {
   type Cib,

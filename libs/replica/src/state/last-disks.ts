@@ -1,6 +1,7 @@
 /**
  * The disk that each primitive has last had mounted on each node. The next start is granted that
- * disk, so a failover needs no further round trip. A wrong entry costs only that round trip.
+ * disk, so a failover needs no further round trip. A wrong entry costs that round trip, and the
+ * exemption of a copy from before the upgrade.
  */
 import type { NodeName, ResourceId } from "@quorate/core";
 import { type OperationResult, isFailure } from "@quorate/executor";
@@ -21,6 +22,18 @@ export function lastDisk(
   return same.find((one) => one.node === node) ?? same[0] ?? all[0];
 }
 
+/** True if the resource has last had other UUIDs. A node's own disk counts only on that node. */
+export function hasOtherUuid(
+  { notes }: Pick<Replica, "notes">,
+  resource: ResourceId,
+  { node, disk }: Pick<LastDisk, "node" | "disk">,
+): boolean {
+  const { isPerNode } = readDiskUse(disk);
+  const all = notes.lastDisks.get(configuredId(resource)) ?? [];
+  const known = all.filter((one) => !isPerNode || one.node === node);
+  return known.length > 0 && known.every((one) => uuidOf(one.disk) !== uuidOf(disk));
+}
+
 export function noteDisk({ notes }: Replica, node: NodeName, result: OperationResult): void {
   const { operation, disk } = result;
   if ((disk === undefined && operation.task !== "start") || isFailure(result)) return;
@@ -28,6 +41,7 @@ export function noteDisk({ notes }: Replica, node: NodeName, result: OperationRe
   const device = operation.parameters["device"] ?? "";
   const others = (notes.lastDisks.get(id) ?? []).filter((one) => one.node !== node);
   if (disk === undefined) return void notes.lastDisks.delete(id);
+  if (hasOtherUuid({ notes }, id, { node, disk })) notes.earlierDevices.delete(id);
   // The disk has been formatted anew
   const isOutdated = (one: LastDisk): boolean =>
     one.device === device && uuidOf(one.disk) !== uuidOf(disk) && !readDiskUse(disk).isPerNode;

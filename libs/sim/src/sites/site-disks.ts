@@ -1,6 +1,7 @@
 /**
  * The disks of a site, and the part of the agent `Filesystem` that identifies them. A device leads
  * to the LUN of the same name until the administrator swaps two. `lun1-copy` has the UUID of `lun1`.
+ * A disk whose name begins with `vd` has no WWID.
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Operation, RunOutcome } from "@quorate/executor";
@@ -120,7 +121,8 @@ export class SiteDisks {
     const lun = this.#lunOf(parameters["device"]!);
     const uuid = this.#uuids.get(lun) ?? lun.replace(COPY, "");
     const copies = parameters["uuid_is_shared"] === "true" ? " copies=yes" : "";
-    return { lun, report: `uuid=${uuid} wwid=${lun}${copies}` };
+    const wwid = lun.startsWith("vd") ? "" : ` wwid=${lun}`;
+    return { lun, report: `uuid=${uuid}${wwid}${copies}` };
   }
 
   #refuse(node: Machine, resource: string, { report: disk }: Mount): AgentWork {
