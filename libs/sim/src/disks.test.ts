@@ -7,11 +7,11 @@ import { SiteWorkload } from "./sites/site-workload.ts";
 import type { Site } from "./sites/site.ts";
 
 const order = (first: string, then: string, kind: string): string =>
-  `<rsc_order id="order" first="${first}" then="${then}" kind="${kind}"/>`;
+  `<rsc_order id="${first}-${then}" first="${first}" then="${then}" kind="${kind}"/>`;
 
 /** `a` has lun0 on n1, and `b` has lun1 on n2. */
 function servers({ constraints = [], ...options }: Partial<Site> = {}, devices = ["lun0", "lun1"]) {
-  const ids = ["a", "b"];
+  const ids = ["a", "b", "c", "d"].slice(0, devices.length);
   const site: Site = {
     kind: "scripted",
     nodes: 3,
@@ -23,7 +23,8 @@ function servers({ constraints = [], ...options }: Partial<Site> = {}, devices =
     })),
     constraints: [
       ...ids.map(
-        (id, at) => `<rsc_location id="${id}-home" rsc="${id}" node="n${at + 1}" score="50"/>`,
+        (id, at) =>
+          `<rsc_location id="${id}-home" rsc="${id}" node="n${(at % 3) + 1}" score="50"/>`,
       ),
       ...constraints,
     ],
@@ -125,6 +126,31 @@ test.each([
   const { run, uuids } = servers({ constraints: [order("a", "b", "Mandatory")] });
   run(6_000, ...lines);
   expect([uuids("a"), uuids("b")]).toEqual([["lun1"], ["lun0"]]);
+});
+
+test.each([
+  { name: "gets another name for it", line: "set-parameter b device lun1-alias" },
+  { name: "reports it differently", line: "set-parameter b uuid_is_shared true" },
+])("the owner is preferred for its disk when it $name", ({ line }) => {
+  const { run, on, uuids } = servers();
+  run(3_000, "mistype-device a lun1");
+  run(6_000, line);
+  expect([on("a"), uuids("b")]).toEqual([[], ["lun1"]]);
+});
+
+test("the owner is preferred for its disk when it waits for a start with a new disk", () => {
+  const constraints = [order("c", "b", "Mandatory")];
+  const { run, on, uuids } = servers({ constraints }, ["lun0", "lun1", "lun2"]);
+  run(3_000, "mistype-device a lun1");
+  run(8_000, "set-parameter c device lun3");
+  expect([on("a"), uuids("b")]).toEqual([[], ["lun1"]]);
+});
+
+test("two ordered pairs exchange their disks crosswise", () => {
+  const constraints = [order("a", "b", "Mandatory"), order("c", "d", "Mandatory")];
+  const { run, uuids } = servers({ constraints }, ["lun0", "lun1", "lun2", "lun3"]);
+  run(12_000, "swap-devices a lun0 d lun3", "swap-devices b lun1 c lun2");
+  expect(["a", "b", "c", "d"].flatMap(uuids)).toEqual(["lun3", "lun2", "lun1", "lun0"]);
 });
 
 test("a held start waits for the probes of an owner that may have been moved by hand", () => {

@@ -7,7 +7,7 @@ import type { XmlElement } from "@quorate/cib";
 import { DISK_LEVEL } from "@quorate/core";
 import { DISK_META, NO_DISK, isProbe } from "@quorate/executor";
 import type { PossibleMount, Refusal } from "@quorate/interlock";
-import { usesDisk } from "@quorate/ocf";
+import { usesDisk, uuidOf } from "@quorate/ocf";
 import { type Replica, lastDisk } from "@quorate/replica";
 import { type ActionId, type Graph, withPredecessors, withoutActions } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
@@ -32,6 +32,8 @@ interface Expectation {
   readonly request: DiskRequest | undefined;
   /** True if the resource has mounted this disk from this `device` before. */
   readonly isOwner: boolean;
+  /** True if the resource has last had this UUID, whatever its `device` and its report were. */
+  readonly hasSameUuid: boolean;
 }
 
 export function withDiskGrants(
@@ -80,7 +82,9 @@ function expectationOf(
   const last = lastDisk(replica, action.resource, { node: action.node, device });
   const request = action.task === "start" ? diskRequests.of(action) : undefined;
   const disk = request?.disk ?? last?.disk;
-  return { action, disk, request, isOwner: last?.device === device && last.disk === disk };
+  const isOwner = last?.device === device && last.disk === disk;
+  const hasSameUuid = last !== undefined && uuidOf(last.disk) === uuidOf(disk ?? last.disk);
+  return { action, disk, request, isOwner, hasSameUuid };
 }
 
 /** The interlock makes a start wait for the fencing of a holder's node, without a new decision. */
@@ -104,24 +108,28 @@ function unprobedMounts(
 /**
  * Of two starts with one disk, the first in this order gets it. The owner goes first, so that a
  * mistyped resource does not take the disk while the owner moves. A start that waits for one which
- * may be held goes after it, or each would wait for the other.
+ * may lose its disk to another start goes after it, or the starts could wait for each other.
  */
 function byPrecedence(
   expectations: readonly Expectation[],
   graph: Graph,
   replica: Replica,
 ): readonly Expectation[] {
-  const requesting = expectations.filter(({ request }) => request !== undefined);
-  const ids = new Set(requesting.map(({ action }) => action.id));
+  const uuids = expectations.flatMap(({ disk }) => (disk === undefined ? [] : uuidOf(disk)));
+  const isContested = (uuid: string): boolean => uuids.indexOf(uuid) !== uuids.lastIndexOf(uuid);
+  const contested = expectations.filter(
+    ({ request }) => request !== undefined && isContested(uuidOf(request.disk)),
+  );
+  const ids = new Set(contested.map(({ action }) => action.id));
   const { actions } = ids.size === 0 ? graph : withoutOptionalWaits(graph, ids, replica);
   const awaitedCount = ({ action: { id } }: Expectation): number => {
     if (ids.size === 0) return 0;
     const earlier = withPredecessors(actions, [actions[id]!]);
     return [...ids].filter((other) => other !== id && earlier.has(other)).length;
   };
-  const rankOf = ({ isOwner, request }: Expectation): number => {
+  const rankOf = ({ isOwner, hasSameUuid }: Expectation): number => {
     if (isOwner) return 0;
-    return request === undefined ? 2 : 1;
+    return hasSameUuid ? 1 : 2;
   };
   return expectations
     .map((one) => ({ one, awaited: awaitedCount(one), rank: rankOf(one) }))
