@@ -23,7 +23,10 @@ const WITHOUT_DISK = words(
 );
 const CLUSTER = words("gfs2 ocfs2");
 const NEVER_WRITTEN = words("cramfs erofs iso9660 romfs squashfs");
-/** A read-only mount replays the journal, unless an option forbids that. */
+/**
+ * A read-only mount replays the journal. Even with `noload`, ext3 and ext4 delete the files that were
+ * open at the last unmount. Only XFS with `norecovery` writes nothing.
+ */
 const JOURNALLED = words("ext3 ext4 ext4dev jfs reiser4 reiserfs xfs");
 /** Lustre has a disk only on its servers. */
 const ALWAYS_WRITTEN = words("btrfs f2fs lustre nilfs2");
@@ -40,8 +43,8 @@ export function accessOf({ fstype, options, runFsck }: MountSettings): Access | 
   if (fstype === "btrfs" || (fstype === "" && subvolumeOf(options) !== "")) return "subvolume";
   if (runFsck === "force" || ALWAYS_WRITTEN.has(fstype)) return "exclusive";
   if (CLUSTER.has(fstype)) return "cluster";
-  if (JOURNALLED.has(fstype))
-    return isReadOnly(options) && has("noload", "norecovery") ? "read-only" : "exclusive";
+  if (fstype === "xfs" && isReadOnly(options) && has("norecovery")) return "read-only";
+  if (JOURNALLED.has(fstype)) return "exclusive";
   const isChecked = runFsck !== "no" && !UNCHECKED.has(fstype);
   if (WITHOUT_JOURNAL.has(fstype))
     return isReadOnly(options) && !isChecked ? "read-only" : "exclusive";
