@@ -7,6 +7,7 @@ use strict;
 my $NAME_LENGTH_MAX = 15; # of a program's name in /proc
 my $KERNEL_THREAD = 0x0020_0000; # Linux: PF_KTHREAD
 my $TWINS_MS = 2_000;
+my $LOCKED_MS = 1_000;
 my %OPTION = (a => 'alias', p => 'pidfile');
 my %DEFAULT = (port => '3334', HA_RSCTMP => '/run/resource-agents');
 
@@ -18,13 +19,13 @@ my $twins;
 sub server_processes {
     opendir(my $proc, '/proc') or die "/proc cannot be read: $!\n";
     my $recorded = recorded_pid();
-    return map { server_process($_, $recorded) } grep { /^\d+\z/ } readdir $proc;
+    return servers_among($recorded, grep { /^\d+\z/ } readdir $proc);
 }
 
 # Like server_processes, but examines only the process in the pid file.
 sub recorded_process {
     my $pid = recorded_pid();
-    return $pid eq '' ? () : server_process($pid, $pid);
+    return $pid eq '' ? () : servers_among($pid, $pid);
 }
 
 sub is_alive {
@@ -39,11 +40,34 @@ sub recorded_pid {
     return $text =~ /^\s*([1-9]\d*)\s*\z/a ? $1 : '';
 }
 
+sub servers_among {
+    my ($recorded, @pids) = @_;
+    my @processes = grep { is_in_our_network($_) } map { process_status($_) // () } @pids;
+    read_memory('cmdline', @processes);
+    return map { server_process($_, $recorded) } @processes;
+}
+
+# Judges a process whose arguments or environment cannot be read. Its name and sockets still can.
+# Dies unless they decide, because a stop must neither leave our server nor signal a neighbour.
+sub locked_process {
+    my ($process, $recorded) = @_;
+    my ($is_recorded, $has_port) = ($process->{pid} eq $recorded, scalar has_our_port($process));
+    return $process if $is_recorded && $has_port;
+    return if !$has_port && !has_server_name($process);
+    return if !$has_port && !$is_recorded && @{ listeners_of($process->{task}) // [] };
+    # A healthy process may hold its lock for a moment.
+    $process->{locked_ms} //= uptime_ms();
+    die "process $process->{pid} may be the server, but hangs and cannot be examined\n"
+        if uptime_ms() - $process->{locked_ms} >= least($LOCKED_MS, left_ms());
+    read_memory('cmdline', $process);
+    return server_process($process, $recorded);
+}
+
 sub server_process {
-    my ($pid, $recorded) = @_;
-    my $process = process_status($pid) // return;
-    return if !is_in_our_network($process);
-    my @words = split /\0/, proc_text("$process->{task}/cmdline");
+    my ($process, $recorded) = @_;
+    my $pid = $process->{pid};
+    return locked_process($process, $recorded) if !defined $process->{cmdline};
+    my @words = split /\0/, $process->{cmdline};
     # An exiting process has only a name, and may still have files open.
     return $pid eq $recorded && has_server_name($process) ? $process : () if !@words;
     my $command = parse_command(@words);
@@ -51,7 +75,9 @@ sub server_process {
     # An unknown program, such as `grep -a ALIAS fs.conf`, counts only if it has the server's port.
     $is_server ||= ($pid eq $recorded || names_our_server($command)) && has_our_port($process);
     return if !$is_server;
-    my %environment = map { /^([^=]+)=(.*)/s } split /\0/, proc_text("$process->{task}/environ");
+    read_memory('environ', $process);
+    return locked_process($process, $recorded) if !defined $process->{environ};
+    my %environment = map { /^([^=]+)=(.*)/s } split /\0/, $process->{environ};
     my $launch = launch_of(\%environment);
     return is_our_launch($launch, $command) ? $process : () if is_by_agent($launch, $command);
     return is_our_command($command, $process, $environment{PWD} // '') ? $process : ();

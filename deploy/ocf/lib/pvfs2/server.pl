@@ -12,7 +12,7 @@ our ($OCF_SUCCESS, $OCF_ERR_GENERIC, $OCF_NOT_RUNNING);
 
 BEGIN {
     my $folder = (__FILE__ =~ m{^/} ? '' : './') . __FILE__ =~ s{[^/]*\z}{}r;
-    require "$folder$_" for qw(../agent.pl sockets.pl processes.pl);
+    require "$folder$_" for qw(../agent.pl sockets.pl process-memory.pl processes.pl);
 }
 
 my ($POLL_MS, $SEARCH_MS) = (10, 50);

@@ -278,6 +278,42 @@ test("a server on all addresses serves those of its node only, also by name", as
   expect(await act(1, "monitor", remote)).toMatch(/^1 .*does not listen on 192\.0\.2\.77:/);
 });
 
+/** Returns variables with which the agent runs the Perl `code` before it reads `$path` in /proc. */
+function beforeReading(code: string): Settings {
+  writeFileSync(
+    join(dir, "Hook.pm"),
+    `INIT {
+      local $^W = 0;
+      my $read = \\&main::proc_text;
+      *main::proc_text = sub { my ($path) = @_; ${code}; $read->($path) };
+    } 1;`,
+  );
+  return { PERL5OPT: `-I${dir} -MHook` };
+}
+
+/** Simulates a process that holds its mmap lock for longer than an action may take. */
+function withLockedMemory(pid: number | undefined): Settings {
+  return beforeReading(`sleep 20, exit 1 if $path =~ m{^${pid}/(cmdline|environ)}`);
+}
+
+test("a neighbour with locked memory blocks no action", async () => {
+  await act(2, "start");
+  const running = processes();
+  const locked = withLockedMemory(running[0]);
+  expect(await act(1, "monitor", locked)).toBe("7");
+  expect(await acts(1, "start stop", locked)).toBe("0 0");
+  expect(processes()).toEqual(running);
+});
+
+test("a server with locked memory is stopped only if its pid file and port agree", async () => {
+  await act(1, "start");
+  const locked = withLockedMemory(processes()[0]);
+  expect(await act(2, "stop", { ...locked, ip: "127.0.0.1" })).toMatch(/^1 process \d+ may be/);
+  expect(await answers(1)).toBe(true);
+  expect(await act(1, "stop", locked)).toBe("0");
+  expect(processes()).toEqual([]);
+});
+
 test("the agent works through a symbolic link", async () => {
   const link = join(dir, "PVFS2");
   symlinkSync(join(OCF, "quorate/PVFS2"), link);
