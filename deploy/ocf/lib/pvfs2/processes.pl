@@ -8,6 +8,7 @@ my $NAME_LENGTH_MAX = 15; # of a program's name in /proc
 my $KERNEL_THREAD = 0x0020_0000; # Linux: PF_KTHREAD
 my $TWINS_MS = 2_000;
 my $LOCKED_MS = 1_000;
+my $PASSES_MAX = 4; # a busy node always has new processes
 my %OPTION = (a => 'alias', p => 'pidfile');
 my %DEFAULT = (port => '3334', HA_RSCTMP => '/run/resource-agents');
 
@@ -17,9 +18,15 @@ my $twins;
 
 # Returns { pid, started } for each process of the server. A wrapper may add some.
 sub server_processes {
-    opendir(my $proc, '/proc') or die "/proc cannot be read: $!\n";
-    my $recorded = recorded_pid();
-    return servers_among($recorded, grep { /^\d+\z/ } readdir $proc);
+    my %is_seen;
+    # A server that daemonises during a pass has left its listed process for one that is not listed.
+    for (1 .. $PASSES_MAX) {
+        opendir(my $proc, '/proc') or die "/proc cannot be read: $!\n";
+        my @pids = grep { /^\d+\z/ && !$is_seen{$_}++ } readdir $proc or last;
+        my @processes = servers_among(recorded_pid(), @pids);
+        return @processes if @processes;
+    }
+    return;
 }
 
 # Like server_processes, but examines only the process in the pid file.

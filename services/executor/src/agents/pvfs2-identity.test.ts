@@ -314,6 +314,21 @@ test("a server with locked memory is stopped only if its pid file and port agree
   expect(processes()).toEqual([]);
 });
 
+test("a server that daemonises during the search is stopped", async () => {
+  const program = join(dir, "pvfs2-server");
+  const text = "$SIG{USR1} = sub { exit if fork }; $| = 1; print 1; sleep 1 for 1 .. 600";
+  writeFileSync(program, `#!/usr/bin/perl\n${text}`, { mode: 0o755 });
+  const server = spawn(program, ["-a", "s1", join(dir, "fs.conf")], {
+    env: { TEST_DIRECTORY: dir },
+  });
+  await once(server.stdout, "data");
+  const forking = beforeReading(`if ($path eq "${server.pid}/stat" && kill "USR1", ${server.pid}) {
+    select(undef, undef, undef, 0.01) while $read->($path) =~ /\\) [^Z]/;
+  }`);
+  expect(await act(1, "stop", forking)).toBe("0");
+  expect(processes()).toEqual([]);
+});
+
 test("the agent works through a symbolic link", async () => {
   const link = join(dir, "PVFS2");
   symlinkSync(join(OCF, "quorate/PVFS2"), link);
