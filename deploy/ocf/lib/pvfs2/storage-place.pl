@@ -33,7 +33,7 @@ sub judge {
         if $kind ne 'ok' && $directories[0] eq $USAGE;
     die "$directories[1]\n" if $kind ne 'ok';
     return $OCF_SUCCESS if !@directories;
-    die "its paths are unknown: set them in fsconfig, or in an Include with an absolute path\n"
+    die "its paths are unknown: set them in fsconfig or an included file, and give each Include an absolute path\n"
         if grep { $_ eq '' } @paths;
     my %mount_point = map { $_->{id} => $_->{directory} } read_mounts();
     my @own = grep { $_->{path} eq ($mount_point{$_->{mount}} // '') } map { locate($_) // () } @directories;

@@ -15,7 +15,7 @@ import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@quorate/fixtures/free-ports";
 import { AGENT_PATH } from "@quorate/ocf";
-import { runProcess } from "@quorate/runtime";
+import { runProcess, serveLines, silentLogger } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 
 const OCF = join(import.meta.dirname, "../../../../deploy/ocf");
@@ -327,6 +327,30 @@ test("a server that daemonises during the search is stopped", async () => {
   }`);
   expect(await act(1, "stop", forking)).toBe("0");
   expect(processes()).toEqual([]);
+});
+
+/** Returns variables for a fake policy-engine, to which /dev/shm is the disk of a new server. */
+async function withDisk(): Promise<Settings> {
+  const path = join(dir, "attributes.sock");
+  const answer = async (line: string) =>
+    line.startsWith("storage mounts") ? "ok /dev/shm" : "ok new";
+  const engine = await serveLines({ path, answer, log: silentLogger });
+  onTestFinished(() => engine.close());
+  // The agent judges the place of the storage after a failed launch
+  return { QUORATE_ATTRIBUTES: path, daemon: "/bin/false" };
+}
+
+test.each([
+  { text: "Include DIR/more/*.conf", reason: "/elsewhere is not on a mounted file system" },
+  { text: "Include more/s?.conf", reason: "/elsewhere is not on a mounted file system" },
+  { text: "IncludePath DIR/more\nInclude s1.conf", reason: "/elsewhere is not on a mounted" },
+  { text: "Include s1.conf", reason: "its paths are unknown" },
+  { text: "Include DIR/none/*.conf", reason: "the server could not be launched" },
+])("the place of the storage is judged after $text", async ({ text, reason }) => {
+  mkdirSync(join(dir, "more"));
+  writeFileSync(join(dir, "more/s1.conf"), "StorageSpace /elsewhere\n");
+  writeFileSync(join(dir, "fs.conf"), `StorageSpace /dev/shm/s1\n${text.replace("DIR", dir)}\n`);
+  expect(await act(1, "start", await withDisk())).toContain(reason);
 });
 
 test("the agent works through a symbolic link", async () => {
