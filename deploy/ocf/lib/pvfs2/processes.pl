@@ -86,7 +86,7 @@ sub server_process {
     return locked_process($process, $recorded) if !defined $process->{environ};
     my %environment = map { /^([^=]+)=(.*)/s } split /\0/, $process->{environ};
     my $launch = launch_of(\%environment);
-    return is_our_launch($launch, $command) ? $process : () if is_by_agent($launch, $command);
+    return is_our_launch($launch, $command, $process) ? $process : () if is_by_agent($launch, $command);
     return is_our_command($command, $process, $environment{PWD} // '') ? $process : ();
 }
 
@@ -100,13 +100,15 @@ sub is_by_agent {
 # Judges a server that an agent has started. One mistyped parameter can make a resource resemble its
 # neighbour, and a resource can be renamed, so two of its name, alias and address must match.
 sub is_our_launch {
-    my ($launch, $command) = @_;
+    my ($launch, $command, $process) = @_;
     my $is_same = sub { !grep { $launch->{$_} ne $OWN->{$_} } @_ };
     # Several nodes may share a machine. Each has its own state directory.
     my $is_other_node = $launch->{node} ne '' && $OWN->{node} ne '' && !$is_same->('node');
     return 0 if $is_other_node && !$is_same->('state') && $command->{pidfile} ne $OWN->{pidfile};
     my $has_alias = $is_same->(qw(alias serverconfig fsconfig));
     my $has_address = $is_same->(qw(ip port));
+    # Someone who calls the agent by hand may spell the address and the files differently.
+    return 1 if $is_same->('resource') && has_our_alias($command) && has_our_port($process);
     return $has_alias || $has_address if $is_same->(qw(resource state));
     return $has_alias && $has_address && !is_twin($launch->{resource});
 }

@@ -353,6 +353,14 @@ test.each([
   expect(await act(1, "start", await withDisk())).toContain(reason);
 });
 
+test("a server is stopped that the agent started by hand with other spellings", async () => {
+  mkdirSync(join(dir, "default"));
+  const byHand = { HA_RSCTMP: join(dir, "default"), OCF_RESKEY_CRM_meta_on_node: "" };
+  expect(await act(1, "start", { ...byHand, ip: "localhost", fsconfig: "fs.conf" })).toBe("0");
+  expect(await acts(1, "monitor stop")).toBe("0 0");
+  expect(processes()).toEqual([]);
+});
+
 test("the agent works through a symbolic link", async () => {
   const link = join(dir, "PVFS2");
   symlinkSync(join(OCF, "quorate/PVFS2"), link);
