@@ -7,6 +7,7 @@ use strict;
 my $NAME_LENGTH_MAX = 15; # of a program's name in /proc
 my $KERNEL_THREAD = 0x0020_0000; # Linux: PF_KTHREAD
 my $TWINS_MS = 2_000;
+my $RESOLVE_MS = 2_000;
 my $LOCKED_MS = 1_000;
 my $PASSES_MAX = 4; # a busy node always has new processes
 my %OPTION = (a => 'alias', p => 'pidfile');
@@ -14,7 +15,7 @@ my %DEFAULT = (port => '3334', HA_RSCTMP => '/run/resource-agents');
 
 my $OWN = launch_of(\%ENV);
 my $HOST_ALIAS = proc_text('sys/kernel/hostname') =~ s/[.\n].*//sr;
-my $twins;
+my ($twins, $own_addresses);
 
 # Returns { pid, started } for each process of the server. A wrapper may add some.
 sub server_processes {
@@ -164,13 +165,17 @@ sub has_our_alias {
     return $given eq $own;
 }
 
-# A host name is not resolved, because a stop must not wait for a name server.
 sub has_our_port {
     my ($process) = @_;
-    return grep {
-        $_->{port} eq $OWN->{port}
-            && (is_wildcard($_) || $_->{address} eq $OWN->{ip} || !is_numeric($OWN->{ip}));
-    } @{ listeners_of($process->{task}) // [] };
+    return grep { $_->{port} eq $OWN->{port} && (is_wildcard($_) || is_our_address($_->{address})) }
+        @{ listeners_of($process->{task}) // [] };
+}
+
+# A stop must not depend on a name server, so a host name that is not resolved matches any address.
+sub is_our_address {
+    my ($address) = @_;
+    $own_addresses //= [addresses_of($OWN->{ip}, least($RESOLVE_MS, left_ms() / 4))];
+    return !@$own_addresses || grep { $_ eq $address } @$own_addresses;
 }
 
 sub has_server_name {

@@ -47,7 +47,7 @@ sub await_listener {
     my $addresses;
     my $is_listener = sub {
         my ($process) = @_;
-        $addresses //= [addresses_of($ip)];
+        $addresses //= [addresses_of($ip, left_ms())];
         return grep { accepts($_, $port, @$addresses) } @{ listeners_of($process->{task}) // [] };
     };
     for (my $round = 1; ; $round++) {

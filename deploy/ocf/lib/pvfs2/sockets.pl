@@ -55,9 +55,9 @@ sub is_numeric {
 
 # Returns the addresses of a host, or an empty list if it is unknown or the resolver is silent.
 sub addresses_of {
-    my ($host) = @_;
+    my ($host, $limit_ms) = @_;
     return $host if is_numeric($host);
-    my (undef, $text) = in_child(left_ms(), sub {
+    my (undef, $text) = in_child($limit_ms, sub {
         my (undef, undef, undef, undef, @found) = gethostbyname $host;
         print dotted($_), "\n" for @found;
         return 0;

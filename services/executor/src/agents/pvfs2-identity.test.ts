@@ -361,6 +361,13 @@ test("a server is stopped that the agent started by hand with other spellings", 
   expect(processes()).toEqual([]);
 });
 
+test("another file system's server is left alone although ip is a host name", async () => {
+  writeFileSync(join(dir, "other.conf"), section("s1", 2));
+  await startByHand("SERVER -a s1 $PWD/other.conf");
+  expect(await acts(1, "monitor stop", { ip: "localhost" })).toBe("7 0");
+  expect(await answers(2)).toBe(true);
+});
+
 test("the agent works through a symbolic link", async () => {
   const link = join(dir, "PVFS2");
   symlinkSync(join(OCF, "quorate/PVFS2"), link);
