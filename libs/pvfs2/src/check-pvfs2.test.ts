@@ -4,7 +4,7 @@ import { checkNodeSetup, setupFilesOf } from "./check-node-setup.ts";
 import { checkPvfs2 } from "./check-pvfs2.ts";
 import type { FailoverTime } from "./check-retries.ts";
 import { type ConfFile, readPvfs2Config } from "./pvfs2-config.ts";
-import { mountPointsOf } from "./related-resources.ts";
+import { mountPointsOf, twinsOf } from "./related-resources.ts";
 
 /** A valid file system with two servers. Each test changes one detail. */
 const GOOD = `<Defaults>
@@ -317,6 +317,12 @@ test("a server's mount points are those of its group and its colocations", () =>
     ["/san/2", "/all"],
     [],
   ]);
+});
+
+test("a resource that was corrected or deleted still learns of its possible twins", () => {
+  const cib = cibOf({ resources: CLUSTER });
+  expect(twinsOf(cib, "pvfs2")).toStrictEqual(["pvfs1"]);
+  expect(twinsOf(cib, "gone")).toStrictEqual(["pvfs1", "pvfs2"]);
 });
 
 test("a node checks each resource against its own file", () => {

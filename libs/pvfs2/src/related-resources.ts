@@ -1,6 +1,6 @@
 /** Answers the PVFS2 agent's questions about the resources around its own. */
 import type { Cib } from "@quorate/cib";
-import { type ClusterPart, clusterParts, ipOf, portOf } from "./cib-resources.ts";
+import { clusterParts } from "./cib-resources.ts";
 
 /**
  * Returns the mount points of the file systems that move with a server, in CIB order. A server that
@@ -16,16 +16,10 @@ export function mountPointsOf(cib: Cib, resource: string): readonly string[] {
     .flatMap(({ parameters }) => parameters.get("directory") || []);
 }
 
-/** Returns the other resources that name the same server, whose process is not this one's. */
+/**
+ * Returns the other PVFS2 resources, whose servers are not this one's. The agent compares the
+ * parameters itself, because a stop has those of its start, which the CIB may no longer have.
+ */
 export function twinsOf(cib: Cib, resource: string): readonly string[] {
-  const { daemons } = clusterParts(cib);
-  const own = daemons.find(({ id }) => id === resource);
-  const others = daemons.filter((one) => one !== own);
-  if (own === undefined) return [];
-  return others.filter((one) => serverOf(one) === serverOf(own)).map(({ id }) => id);
-}
-
-function serverOf(daemon: ClusterPart): string {
-  const names = ["alias", "serverconfig"].map((name) => daemon.parameters.get(name) ?? "");
-  return JSON.stringify([...names, ipOf(daemon), portOf(daemon)]);
+  return clusterParts(cib).daemons.flatMap(({ id }) => (id === resource ? [] : [id]));
 }

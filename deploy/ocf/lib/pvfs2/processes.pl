@@ -114,8 +114,8 @@ sub is_our_launch {
     return $has_alias && $has_address && !is_twin($launch->{resource});
 }
 
-# True if the cluster has another resource of this name that describes the same server. Without an
-# answer the name counts as a previous one of ours, so that no stop leaves the server running.
+# True if the cluster has another PVFS2 resource of this name. Without an answer the name
+# counts as a previous one of ours, so that no stop leaves the server running.
 sub is_twin {
     my ($resource) = @_;
     return 0 if !$ENV{QUORATE_ATTRIBUTES};
