@@ -368,6 +368,13 @@ test("another file system's server is left alone although ip is a host name", as
   expect(await answers(2)).toBe(true);
 });
 
+test("the place of the storage is judged by the host's section without an alias", async () => {
+  writeFileSync(join(dir, "fs.conf"), section(hostname().replace(/\..*/, ""), 1));
+  expect(await act(1, "start", { ...(await withDisk()), alias: "" })).toContain(
+    `${dir}/space1 is not on a mounted file system`,
+  );
+});
+
 test("the agent works through a symbolic link", async () => {
   const link = join(dir, "PVFS2");
   symlinkSync(join(OCF, "quorate/PVFS2"), link);
