@@ -168,7 +168,7 @@ export const OF_DC = {
     about: "another resource has the file system that a start would mount; critical if it is down",
     summary: "{cause}",
     remedy:
-      "Correct `device` of {resource} or of {id}. If their disks are copies, run `quorate resource update {resource} uuid_is_shared=true`",
+      "Correct `device` of {resource} or of {id}, or ban {resource} from a node where it leads to the wrong disk. If their disks are copies, run `quorate resource update {resource} uuid_is_shared=true`",
     command: "quorate why {resource}",
     blocksWork: true,
     legacy: "none",
