@@ -9,7 +9,7 @@
  * - `delete LIFETIME NODE NAME DELAY` -> `ok`
  * - `storage check|record NODE RESOURCE META_ID DATA_ID` -> `ok VERDICT`, for the PVFS2 agent
  * - `storage mounts NODE RESOURCE` -> `ok DIRECTORY ...`, the mount points that move with it
- * - `storage twins NODE RESOURCE` -> `ok RESOURCE ...`, the others that name the same server
+ * - `storage twins NODE RESOURCE` -> `ok RESOURCE ...`, the other PVFS2 resources
  *
  * LIFETIME is `reboot`, `private` or `forever`. DELAY is in milliseconds. An empty NODE means the
  * local node. `private` is like `reboot`, but only agents see the attribute. As in Pacemaker,
