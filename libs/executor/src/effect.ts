@@ -127,4 +127,6 @@ export type ExecutorEffect =
    */
   | { readonly kind: "result"; readonly result: OperationResult }
   /** Publishes earlier results again, without logging them. */
-  | { readonly kind: "repeat"; readonly results: readonly OperationResult[] };
+  | { readonly kind: "repeat"; readonly results: readonly OperationResult[] }
+  /** Tells the subscribers that they have every result of a `repeatResults`. */
+  | { readonly kind: "repeatEnd" };

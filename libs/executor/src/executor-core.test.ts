@@ -189,6 +189,7 @@ class Node {
       case "report":
         return `report(${effect.report.sequence}:${effect.report.results.map((result) => ` ${result.callId}=${result.status === "done" ? result.rc : result.status}`).join("")})`;
       case "result":
+      case "repeatEnd":
       case "unwatch":
         return "";
       case "repeat":

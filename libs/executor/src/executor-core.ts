@@ -410,6 +410,7 @@ class Core implements ExecutorCore {
     const all = new Set([...this.#reports.results, ...notable, ...activations]);
     const results = [...all].filter(({ status }) => status !== "cancelled");
     this.#effects.push({ kind: "repeat", results: results.sort((a, b) => a.callId - b.callId) });
+    this.#effects.push({ kind: "repeatEnd" });
     return this.#accepted();
   }
 

@@ -73,6 +73,8 @@ export interface ExecutorPorts {
   /** Sends a report to the DC. Delivery may fail; the core resends until acknowledged. */
   readonly report: (to: string, report: ExecutorReport) => void;
   readonly result: (result: OperationResult) => void;
+  /** Follows the results of a `repeatResults`, on the same ordered path. */
+  readonly repeatEnd: () => void;
   /**
    * Signals that the executor loop is alive. Called after each step, and so at least once per tick.
    * While a stalled disk blocks the loop, `diskWaitMs` is how long the loop has been blocked;
@@ -248,6 +250,8 @@ export class ExecutorLoop {
         return this.#ports.result(effect.result);
       case "repeat":
         return effect.results.forEach((result) => this.#ports.result(result));
+      case "repeatEnd":
+        return this.#ports.repeatEnd();
     }
   }
 

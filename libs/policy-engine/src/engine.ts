@@ -284,6 +284,8 @@ export class Engine {
         noQuorum.onResult(input.result, time);
         this.#withoutQuorum.restarts?.onResult(input.result, time);
         return this.ownResults.note(input.result);
+      case "localRepeatEnd":
+        return noQuorum.onRepeatEnd(time);
       case "scheduled":
         this.#withoutQuorum.restarts?.onScheduled(input.token, input.decision.graph, time);
         twoNode.peerFailover.onScheduled(input.token, input.decision, time);

@@ -197,6 +197,7 @@ export class PolicyLoop {
       case "executorReply":
       case "executorReport":
       case "localResult":
+      case "localRepeatEnd":
       case "request":
       case "read":
       case "recover":

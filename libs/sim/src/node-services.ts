@@ -226,6 +226,7 @@ export class NodeServices {
       world: this.#world,
       ...running,
       result: (result) => this.#toEngine({ kind: "localResult", result }),
+      repeatEnd: () => this.#toEngine({ kind: "localRepeatEnd" }),
       progress: (diskWaitMs) => void (this.#executorProgress = diskWaitMs),
       onCrash: (error) => this.#onCrash("executor", running.process, error),
     });

@@ -34,6 +34,8 @@ export interface ExecutorRpc {
   readonly implementation: RpcService["implementation"];
   /** Sends a result to all watchers. */
   publish(result: OperationResult): void;
+  /** Sends the end of a repeat to the watchers that have asked for it. */
+  publishRepeatEnd(): void;
   /**
    * Closes all result streams. Clients never close these streams, so shutdown would otherwise wait
    * for them.
@@ -50,7 +52,7 @@ export function createExecutorService({
   request: (request: ExecutorRequest, answer: (reply: ExecutorReply) => void) => void;
   operations: (query: OperationQuery) => readonly OperationRecord[];
 }): ExecutorRpc {
-  const watchers = new Set<RpcStream<WatchResultsResponseProto>>();
+  const watchers = new Map<RpcStream<WatchResultsResponseProto>, WatchResultsRequestProto>();
   return {
     implementation: {
       submit: rpcHandler<SubmitRequestProto, SubmitResponseProto>(async (message) => {
@@ -63,19 +65,23 @@ export function createExecutorService({
         log,
       ),
       watchResults: rpcStreamHandler<WatchResultsRequestProto, WatchResultsResponseProto>(
-        (_message, stream) => {
-          watchers.add(stream);
+        (message, stream) => {
+          watchers.set(stream, message);
           stream.onClose(() => watchers.delete(stream));
         },
         { log, backlogMax: BACKLOG_MAX },
       ),
     },
     publish(result) {
-      const message = { result: operationResultToProto(result) };
-      for (const stream of watchers) stream.send(message);
+      const message = { result: operationResultToProto(result), isRepeatEnd: false };
+      for (const stream of watchers.keys()) stream.send(message);
+    },
+    publishRepeatEnd() {
+      for (const [stream, { wantsRepeatEnd }] of watchers)
+        if (wantsRepeatEnd) stream.send({ result: undefined, isRepeatEnd: true });
     },
     end() {
-      for (const stream of watchers) stream.end();
+      for (const stream of watchers.keys()) stream.end();
     },
   };
 }

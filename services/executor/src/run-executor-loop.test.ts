@@ -36,6 +36,7 @@ test("reports progress after each command, so that a burst is not mistaken for a
     log: silentLogger,
     report: () => {},
     result: () => {},
+    repeatEnd: () => {},
     run: ({ operation }) => {
       trace.push(operation.resource);
       return settled({ status: "done", rc: 0, exitReason: "" });
@@ -110,6 +111,7 @@ test("cancels a start, but not a stop, if quorum is lost during the disk write",
     report: () => {},
     progress: () => {},
     result: ({ operation, status }) => void results.push(`${operation.task} ${status}`),
+    repeatEnd: () => {},
     run: ({ operation }) => {
       begun.push(operation.task);
       return settled({ status: "done", rc: 0, exitReason: "" });
@@ -196,6 +198,7 @@ test("scans the process list only once for all leftover agents after a restart",
     log,
     report: () => {},
     result: () => {},
+    repeatEnd: () => {},
     run: () => settled({ status: "done", rc: 0, exitReason: "" }),
     progress: () => {},
   });

@@ -601,6 +601,33 @@ describe("an executor process with real agents", () => {
     client.close();
   });
 
+  test("announces the end of a repeat after its results, and only on request", async () => {
+    await node.claim();
+    await node.execute("start");
+    await node.result();
+    const client = createRpcClient(ExecutorServiceClient, `unix:${node.dir}/run/executor.sock`);
+    const seen = [[], []];
+    const streams = [true, false].map((wantsRepeatEnd, at) =>
+      client
+        .watchResults({ wantsRepeatEnd })
+        .on("data", ({ result, isRepeatEnd }) =>
+          seen[at].push(isRepeatEnd ? "end" : operationResultFromProto(result).operation.task),
+        )
+        .on("error", () => {}),
+    );
+    await Promise.all(streams.map((one) => new Promise((open) => one.once("metadata", open))));
+    const request = executorRequestToProto({ kind: "repeatResults" });
+    await unaryCall(client, "submit", { request }, WITHIN_MS);
+    await unaryCall(client, "submit", { request }, WITHIN_MS);
+    await until(() => seen[0].length >= 4 && seen[1].length >= 2, "both repeats");
+    expect(seen).toEqual([
+      ["start", "end", "start", "end"],
+      ["start", "start"],
+    ]);
+    for (const stream of streams) stream.cancel();
+    client.close();
+  });
+
   test("without quorum, restarts a resource in place for the local policy-engine", async () => {
     await node.claim();
     await node.execute("start");

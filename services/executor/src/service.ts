@@ -185,6 +185,7 @@ async function startExecutor({
       service.publish(result);
       if (result.operation.intervalMs > 0) void probeDisk();
     },
+    repeatEnd: () => service.publishRepeatEnd(),
     report: (to, report) => bus.publish(subjects.policy(to), encodeExecutorReport(report)),
     progress: (diskWaitMs) => membership.progress(diskWaitMs),
   });

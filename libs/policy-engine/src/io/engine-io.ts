@@ -68,6 +68,8 @@ export type EngineInput =
   | { readonly kind: "fenceReply"; readonly reply: FenceReply }
   /** A result from this node's executor, received directly rather than through the log. */
   | { readonly kind: "localResult"; readonly result: OperationResult }
+  /** This node's executor has sent every result that a `repeatResults` asked for. */
+  | { readonly kind: "localRepeatEnd" }
   | { readonly kind: "scheduled"; readonly token: number; readonly decision: DecisionInBrief }
   /** The scheduler failed or timed out. */
   | { readonly kind: "scheduleFailed"; readonly token: number; readonly why: string }

@@ -8,6 +8,25 @@ import type { DcEffect } from "../io/effects.ts";
 
 const GRACE_MS = 1_000;
 const RETRY_MS = 500;
+const STARTED = {
+  operation: {
+    transitionKey: "0:1:0:dc",
+    resource: "r",
+    agent: { class: "ocf", provider: "test", type: "Dummy" },
+    task: "start",
+    intervalMs: 0,
+    targetRc: 0,
+    parameters: {},
+    meta: {},
+  },
+  status: "done",
+  exitReason: "",
+  rcChangedAtMs: 0,
+  execMs: 0,
+  callId: 1,
+  startedAtMs: 0,
+  rc: 0,
+};
 
 /** Parses actions such as `stop.r@a`, where a suffix `<0` names the predecessor. */
 function decisionOf(graph: string): Decision {
@@ -57,9 +76,10 @@ function decisionOf(graph: string): Decision {
  * Runs a script on node a with session S, and returns its effects with keys as `<action>:<round>`.
  * Steps: `+MS`, `tick` (without quorum), `quorum`, `silence` (a report without quorum),
  * `plan:TOKEN:GRAPH` (the scheduler answers), `KEY=RC` (an operation's result; RC may also be
- * `timeout`, `lost` or `cancelled`).
+ * `timeout`, `lost` or `cancelled`), `started` (the result of a start), `repeated` (the end of a
+ * repeat, which otherwise precedes each plan).
  */
-function trace(script: string): string {
+function trace(script: string, { isRepeatSlow = false } = {}): string {
   const controller = new NoQuorumController(
     { node: "a", session: "S", graceMs: GRACE_MS, retryMs: RETRY_MS },
     0,
@@ -83,6 +103,8 @@ function trace(script: string): string {
     if (verb === "tick" && controller.tick(emptyCib(), token - 1, time)) token -= 1;
     if (verb === "quorum") controller.onQuorum(true);
     if (verb === "silence") controller.onQuorum(false);
+    if (verb === "repeated" || (verb === "plan" && !isRepeatSlow)) controller.onRepeatEnd(time);
+    if (verb === "started") controller.onResult(STARTED, time);
     if (verb === "plan") controller.onScheduled(Number(first), decisionOf(second), time);
     if (result !== null) {
       const [, key = "", outcome = ""] = result;
@@ -195,26 +217,37 @@ describe("a node without quorum", () => {
   );
 });
 
+describe("a plan that is ready before the executor has repeated its results", () => {
+  const planned = `${LOST} plan:-1:stop.disk@a`;
+  test.each([
+    { name: "waits for them", script: "repeated", want: "stop(disk 0:1)" },
+    { name: "begins only once", script: "repeated repeated", want: "stop(disk 0:1) | " },
+    {
+      name: "is discarded if they show a start that it did not know",
+      script: "started repeated tick",
+      want: " |  | repeatResults schedule -2 quorum=0",
+    },
+    { name: "is discarded if quorum returns", script: "quorum repeated", want: " | " },
+    { name: "asks for them again", script: "+1000 tick", want: " | repeatResults" },
+    {
+      name: "begins after 5 s without their end",
+      script: "+3999 tick +1001 tick",
+      want: " | repeatResults |  | stop(disk 0:1)",
+    },
+  ])("$name", ({ script, want }) =>
+    expect(trace(`${planned} ${script}`, { isRepeatSlow: true })).toBe(`${ASKED} |  | ${want}`),
+  );
+});
+
 test("repeated results do not keep outdating the plan after the clock has stepped back", () => {
   const controller = new NoQuorumController(
     { node: "a", session: "S", graceMs: 0, retryMs: RETRY_MS },
     0,
   );
   const time = { nowMs: 1, wallMs: 9 };
-  const operation = {
-    transitionKey: "0:1:0:dc",
-    resource: "r",
-    agent: { class: "ocf", provider: "test", type: "Dummy" },
-    task: "start",
-    intervalMs: 0,
-    targetRc: 0,
-    parameters: {},
-    meta: {},
-  };
-  const result = { operation, status: "done", exitReason: "", rcChangedAtMs: 0, execMs: 0 };
   const repeat = () => {
-    controller.onResult({ ...result, callId: 1, startedAtMs: 60, rc: 1 }, time);
-    controller.onResult({ ...result, callId: 2, startedAtMs: 0, rc: 0 }, time);
+    controller.onResult({ ...STARTED, callId: 1, startedAtMs: 60, rc: 1 }, time);
+    controller.onResult({ ...STARTED, callId: 2, startedAtMs: 0, rc: 0 }, time);
   };
   const plans = [-1, -2, -3].map((token) => {
     const hasPlanned = controller.tick(emptyCib(), token, time);

@@ -5,7 +5,7 @@
  * Startup is not a loss of quorum: a node that has never had quorum waits `graceMs` before touching
  * running resources (invariant 8). Operations that finish after quorum is lost cannot be committed,
  * so their results are taken directly from the executor and added to the scheduler's copy of the
- * CIB.
+ * CIB. This process may have missed some, so no stop begins until the executor has repeated them.
  */
 import { type Cib, clusterValue, configurationOf } from "@quorate/cib";
 import type { MonotonicMs, NodeName, ResourceId, SessionId, Time } from "@quorate/core";
@@ -33,6 +33,8 @@ export interface NoQuorumConfig {
  * be lost, and the executor refuses requests until it has noticed the loss of quorum itself.
  */
 const REPEAT_MS = 1_000;
+/** An executor of release 0.7.0 or older does not announce the end of a repeat. */
+const REPEAT_END_MS_MAX = 5_000;
 const DEACTIVATING: ReadonlySet<string> = new Set(["stop", "demote"]);
 /**
  * The values of `no-quorum-policy` that leave resources running. `ignore` acts as `freeze`, since
@@ -47,6 +49,8 @@ export class NoQuorumController {
   #round = 0;
   #token: number | null = null;
   #walk: Walk | null = null;
+  /** When the plan stops waiting for the repeated results. Null once they are complete. */
+  #repeatDeadlineMs: MonotonicMs | null = null;
   #settled = false;
   #notBeforeMs = 0;
   #askedAtMs = 0;
@@ -83,6 +87,7 @@ export class NoQuorumController {
   #dropPlan(): void {
     this.#token = null;
     this.#walk = null;
+    this.#repeatDeadlineMs = null;
     this.#settled = false;
   }
 
@@ -124,8 +129,8 @@ export class NoQuorumController {
       message: "no quorum: applying no-quorum-policy to this node's resources",
       fields: {},
     });
-    // This process may have missed a result
-    this.#effects.push({ kind: "repeatResults" });
+    this.#repeatDeadlineMs = time.nowMs + REPEAT_END_MS_MAX;
+    this.#askForResults(time);
     this.#effects.push({ kind: "schedule", token, cib: { ...known, root }, wallMs: time.wallMs });
     return true;
   }
@@ -143,7 +148,14 @@ export class NoQuorumController {
     const graph = withCloneCompletion(decision.graph, "stop", { cib: this.#planned!, index: null });
     const own = restrictToNode(graph, this.#config.node);
     this.#walk = new Walk(withUsersStoppedFirst(own, configurationOf(this.#planned!.root)));
-    this.#perform(this.#walk.begin(), time);
+    if (this.#repeatDeadlineMs === null) this.#perform(this.#walk.begin(), time);
+  }
+
+  /** Begins a plan that has waited for the repeated results, none of which has outdated it. */
+  onRepeatEnd(time: Time): void {
+    if (this.#repeatDeadlineMs === null) return;
+    this.#repeatDeadlineMs = null;
+    if (this.#walk !== null) this.#perform(this.#walk.begin(), time);
   }
 
   /** Retries the scheduler after a pause, because this node's resources must stop eventually. */
@@ -194,12 +206,20 @@ export class NoQuorumController {
   }
 
   /**
-   * Resends the unanswered operations. Resending is safe, because the executor recognises the
+   * Resends the unanswered requests. Resending is safe, because the executor recognises the
    * transition key and only repeats its answer.
    */
   #repeat(time: Time): void {
     if (this.#walk === null || time.nowMs - this.#askedAtMs < REPEAT_MS) return;
-    for (const action of this.#walk.inFlight()) this.#ask(action, time);
+    if (this.#repeatDeadlineMs === null)
+      for (const action of this.#walk.inFlight()) this.#ask(action, time);
+    else if (time.nowMs < this.#repeatDeadlineMs) this.#askForResults(time);
+    else this.onRepeatEnd(time);
+  }
+
+  #askForResults(time: Time): void {
+    this.#askedAtMs = time.nowMs;
+    this.#effects.push({ kind: "repeatResults" });
   }
 
   #perform(effects: readonly WalkEffect[], time: Time): void {

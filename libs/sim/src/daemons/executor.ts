@@ -15,7 +15,10 @@ import type { Process } from "./process.ts";
 import { Writer } from "./disk-write-queue.ts";
 import { simulateWatches } from "./watches.ts";
 
-export interface ExecutorParts extends Pick<ExecutorPorts, "result" | "progress" | "onCrash"> {
+export interface ExecutorParts extends Pick<
+  ExecutorPorts,
+  "result" | "repeatEnd" | "progress" | "onCrash"
+> {
   readonly node: Machine;
   readonly world: Environment;
   readonly process: Process;
@@ -39,6 +42,7 @@ export function startExecutor({
   process,
   session,
   result,
+  repeatEnd,
   progress,
   onCrash,
 }: ExecutorParts): SimExecutor {
@@ -82,6 +86,7 @@ export function startExecutor({
       : { watches: simulateWatches(node.agents, process, prng, world.watches === true) }),
     report: (to, report) => world.sendReport(name, to, report),
     result: (found) => process.after(0.2, () => result(found)),
+    repeatEnd: () => process.after(0.2, repeatEnd),
     progress,
     onCrash,
   });

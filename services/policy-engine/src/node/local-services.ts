@@ -131,12 +131,12 @@ export function createLocalServices({
       retryMs: RETRY_MS,
     });
     const results = followStream<WatchResultsResponseProto>({
-      open: () => executor.watchResults({}),
-      onMessage: ({ result }) =>
-        void (
-          result !== undefined &&
-          post({ kind: "localResult", result: operationResultFromProto(result) })
-        ),
+      open: () => executor.watchResults({ wantsRepeatEnd: true }),
+      onMessage: ({ result, isRepeatEnd }) => {
+        if (isRepeatEnd) post({ kind: "localRepeatEnd" });
+        else if (result !== undefined)
+          post({ kind: "localResult", result: operationResultFromProto(result) });
+      },
       onState: () => {},
       retryMs: RETRY_MS,
     });
