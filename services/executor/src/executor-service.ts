@@ -78,7 +78,7 @@ export function createExecutorService({
     },
     publishRepeatEnd() {
       for (const [stream, { wantsRepeatEnd }] of watchers)
-        if (wantsRepeatEnd) stream.send({ result: undefined, isRepeatEnd: true });
+        if (wantsRepeatEnd) stream.send({ result: null, isRepeatEnd: true });
     },
     end() {
       for (const stream of watchers.keys()) stream.end();
