@@ -136,6 +136,8 @@ class IsolatedNode {
     for (const effect of this.#noQuorum.drain()) {
       if (effect.kind === "schedule")
         this.#noQuorum.onScheduled(effect.token, schedule(effect.cib, effect.wallMs), this.#time());
+      if (effect.kind === "repeatResults")
+        this.#feed({ kind: "request", token: 8, from: "local", request: effect });
       if (effect.kind === "executeLocal" && this.lostRequests-- <= 0)
         this.#feed({
           kind: "request",
@@ -150,6 +152,9 @@ class IsolatedNode {
   #feed(input: Parameters<ExecutorCore["step"]>[0]): void {
     for (const effect of this.#executor.step(input, this.#time())) {
       if (effect.kind === "result") this.#onResult(effect.result);
+      if (effect.kind === "repeat")
+        for (const result of effect.results) this.#noQuorum.onResult(result, this.#time());
+      if (effect.kind === "repeatEnd") this.#noQuorum.onRepeatEnd(this.#time());
       if (effect.kind !== "spawn") continue;
       const { callId, operation } = effect;
       this.#due.push({ atMs: this.nowMs + this.#agentMs, act: () => this.#end(callId, operation) });

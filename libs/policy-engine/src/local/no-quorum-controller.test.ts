@@ -228,11 +228,10 @@ describe("a plan that is ready before the executor has repeated its results", ()
       want: " |  | repeatResults schedule -2 quorum=0",
     },
     { name: "is discarded if quorum returns", script: "quorum repeated", want: " | " },
-    { name: "asks for them again", script: "+1000 tick", want: " | repeatResults" },
     {
-      name: "begins after 5 s without their end",
-      script: "+3999 tick +1001 tick",
-      want: " | repeatResults |  | stop(disk 0:1)",
+      name: "asks for them until they come",
+      script: "+1000 tick +60000 tick repeated",
+      want: " | repeatResults |  | repeatResults | stop(disk 0:1)",
     },
   ])("$name", ({ script, want }) =>
     expect(trace(`${planned} ${script}`, { isRepeatSlow: true })).toBe(`${ASKED} |  | ${want}`),

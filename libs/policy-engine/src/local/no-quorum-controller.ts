@@ -33,8 +33,6 @@ export interface NoQuorumConfig {
  * be lost, and the executor refuses requests until it has noticed the loss of quorum itself.
  */
 const REPEAT_MS = 1_000;
-/** An executor of release 0.7.0 or older does not announce the end of a repeat. */
-const REPEAT_END_MS_MAX = 5_000;
 const DEACTIVATING: ReadonlySet<string> = new Set(["stop", "demote"]);
 /**
  * The values of `no-quorum-policy` that leave resources running. `ignore` acts as `freeze`, since
@@ -49,8 +47,8 @@ export class NoQuorumController {
   #round = 0;
   #token: number | null = null;
   #walk: Walk | null = null;
-  /** When the plan stops waiting for the repeated results. Null once they are complete. */
-  #repeatDeadlineMs: MonotonicMs | null = null;
+  /** The wait has no limit, because an executor that does not answer can stop nothing either. */
+  #awaitsResults = false;
   #settled = false;
   #notBeforeMs = 0;
   #askedAtMs = 0;
@@ -87,7 +85,7 @@ export class NoQuorumController {
   #dropPlan(): void {
     this.#token = null;
     this.#walk = null;
-    this.#repeatDeadlineMs = null;
+    this.#awaitsResults = false;
     this.#settled = false;
   }
 
@@ -129,7 +127,7 @@ export class NoQuorumController {
       message: "no quorum: applying no-quorum-policy to this node's resources",
       fields: {},
     });
-    this.#repeatDeadlineMs = time.nowMs + REPEAT_END_MS_MAX;
+    this.#awaitsResults = true;
     this.#askForResults(time);
     this.#effects.push({ kind: "schedule", token, cib: { ...known, root }, wallMs: time.wallMs });
     return true;
@@ -148,13 +146,13 @@ export class NoQuorumController {
     const graph = withCloneCompletion(decision.graph, "stop", { cib: this.#planned!, index: null });
     const own = restrictToNode(graph, this.#config.node);
     this.#walk = new Walk(withUsersStoppedFirst(own, configurationOf(this.#planned!.root)));
-    if (this.#repeatDeadlineMs === null) this.#perform(this.#walk.begin(), time);
+    if (!this.#awaitsResults) this.#perform(this.#walk.begin(), time);
   }
 
   /** Begins a plan that has waited for the repeated results, none of which has outdated it. */
   onRepeatEnd(time: Time): void {
-    if (this.#repeatDeadlineMs === null) return;
-    this.#repeatDeadlineMs = null;
+    if (!this.#awaitsResults) return;
+    this.#awaitsResults = false;
     if (this.#walk !== null) this.#perform(this.#walk.begin(), time);
   }
 
@@ -211,10 +209,8 @@ export class NoQuorumController {
    */
   #repeat(time: Time): void {
     if (this.#walk === null || time.nowMs - this.#askedAtMs < REPEAT_MS) return;
-    if (this.#repeatDeadlineMs === null)
-      for (const action of this.#walk.inFlight()) this.#ask(action, time);
-    else if (time.nowMs < this.#repeatDeadlineMs) this.#askForResults(time);
-    else this.onRepeatEnd(time);
+    if (this.#awaitsResults) return this.#askForResults(time);
+    for (const action of this.#walk.inFlight()) this.#ask(action, time);
   }
 
   #askForResults(time: Time): void {

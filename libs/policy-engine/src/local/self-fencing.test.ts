@@ -71,6 +71,7 @@ class IsolatedNode {
       if (effect.kind === "rebootMachine") this.reboots.push(`${this.nowMs}: ${effect.why}`);
       if (effect.kind !== "schedule") continue;
       this.#round += 1;
+      this.#noQuorum.onRepeatEnd(time);
       this.#noQuorum.onScheduled(effect.token, planOf(this.#runs), time);
     }
   }

@@ -217,6 +217,7 @@ beforeAll(async () => {
   const localServices = createLocalServices({
     config,
     log: silentLogger,
+    timers: { after: () => () => {} },
     proxy: proxy,
     liveness,
     onReport: () => {},

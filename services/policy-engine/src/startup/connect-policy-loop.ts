@@ -36,6 +36,7 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
   const localServices = createLocalServices({
     config,
     log,
+    timers: systemTimers(clock),
     proxy: startProxyHeartbeats({
       config,
       bus,
