@@ -262,7 +262,7 @@ export class SimNode implements Machine {
     this.#pause = null;
     this.#world.heard.resumed(this.name, lastsMs);
     this.#world.tolerance.resumed(this.name);
-    this.#world.survivors.resumed();
+    this.#world.survivors.resumed(this);
     if (stopsClock) this.clockSkewMs -= lastsMs;
     const held = this.#world.network.release(this.name);
     const read = (): void => {

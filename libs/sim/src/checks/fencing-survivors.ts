@@ -67,8 +67,9 @@ export class FencingSurvivors {
   }
 
   /** A paused DC reports nothing, so only its return shows that the cluster was not calm. */
-  resumed(): void {
-    this.#heard.clear();
+  resumed({ engineSession }: Machine): void {
+    for (const [bootId, { dc }] of this.#heard)
+      if (dc === engineSession) this.#heard.delete(bootId);
   }
 
   /** Checks that no resource starts while a node is known to have survived its fencing. */
