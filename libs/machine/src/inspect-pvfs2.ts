@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import type { Cib } from "@quorate/cib";
 import type { NodeFacts } from "@quorate/health";
 import { printable } from "@quorate/ocf";
-import { checkNodeSetup, setupFilesOf } from "@quorate/pvfs2";
+import { checkNodeSetup, isSharedDiskFault, setupFilesOf } from "@quorate/pvfs2";
 import { type Inspector, type Run, createInspector } from "./read-only-command-runner.ts";
 
 const INSPECT_MS = 5_000;
@@ -26,7 +26,10 @@ export async function pvfs2Facts(
   };
 }
 
-/** Returns the faults that a change of the CIB adds. With `run` null, no file is read. */
+/**
+ * Returns the faults that a change of the CIB adds, except a double mount, for which every change is
+ * checked anyway. With `run` null, no file is read.
+ */
 export async function addedPvfs2Faults(
   run: Run | null,
   { before, after }: Readonly<Record<"before" | "after", Pick<Cib, "root">>>,
@@ -36,7 +39,8 @@ export async function addedPvfs2Faults(
   const paths = new Set([...needed, ...setupFilesOf(before)]);
   const texts = run === null ? new Map() : await readFiles(createInspector(run, INSPECT_MS), paths);
   const old = new Set(checkNodeSetup(before, texts).faults);
-  return shortened(checkNodeSetup(after, texts).faults.filter((fault) => !old.has(fault)));
+  const { faults } = checkNodeSetup(after, texts);
+  return shortened(faults.filter((fault) => !old.has(fault) && !isSharedDiskFault(fault)));
 }
 
 /** Another process reads the files, because one may be on a shared disk that hangs. */

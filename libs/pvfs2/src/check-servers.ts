@@ -3,16 +3,18 @@ import { type ClusterPart, type ClusterParts, ipOf, portOf } from "./cib-resourc
 import type { Finding } from "./finding.ts";
 import { plainPath } from "./storage-paths.ts";
 
+const SHARED_DISK = "two nodes would write to one file system. Give each server its own disk";
+
+/** True for the fault that the general check for double mounts reports too. */
+export function isSharedDiskFault(fault: string): boolean {
+  return fault.endsWith(SHARED_DISK);
+}
+
 export function checkServers(parts: ClusterParts): readonly Finding[] {
   const { daemons, mounts, moveTogether } = parts;
   const disks = mounts.filter((mount) => daemons.some((daemon) => moveTogether(mount, daemon)));
   return [
-    ...repeated(
-      disks,
-      deviceOf,
-      (device) =>
-        `mount ${device}: two nodes would write to one file system. Give each server its own disk`,
-    ),
+    ...repeated(disks, deviceOf, (device) => `mount ${device}: ${SHARED_DISK}`),
     ...repeated(
       disks,
       (one) => pathOf(one, "directory"),

@@ -28,3 +28,4 @@ export {
   withStorageRecord,
 } from "./storage-records.ts";
 export type { FoundStorage, StorageRecords, StorageVerdict } from "./storage-records.ts";
+export { isSharedDiskFault } from "./check-servers.ts";

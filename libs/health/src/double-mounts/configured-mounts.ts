@@ -21,13 +21,16 @@ export interface Mount {
   readonly disk: DiskName;
   readonly access: Access;
   readonly subvolume: string;
+  /** False also if a rule decides it. */
   readonly isEnabled: boolean;
   /** True if the resource declares that other disks have its UUID. */
   readonly isCopy: boolean;
   /** The clone that runs the resource more than once, if any. */
   readonly clone: string | null;
-  /** True if the agents let a clone start, because it is read-only or has a disk on each node. */
-  readonly allowsClone: boolean;
+  /** True if the resource declares that each node has a disk of its own. */
+  readonly hasOwnDisks: boolean;
+  /** True if it is mounted with `ro`, which may still write to the disk. */
+  readonly isReadOnly: boolean;
 }
 
 /** Returns "" for a setting that is absent, and null if a rule decides it. */
@@ -106,10 +109,11 @@ function mountOf(owners: readonly XmlElement[], resolve: Resolve): Mount | null 
     disk,
     access,
     subvolume: subvolumeOf(options),
-    isEnabled: role?.toLowerCase() !== "stopped",
+    isEnabled: role !== null && role.toLowerCase() !== "stopped",
     isCopy: disk.kind !== "wwid" && mayBeTrue(parameter("uuid_is_shared")),
     clone: clone && cloneMax !== "0" && cloneMax !== "1" ? attribute(clone, "id") : null,
-    allowsClone: mayBeTrue(parameter("force_clones")) || isReadOnly(options),
+    hasOwnDisks: mayBeTrue(parameter("force_clones")),
+    isReadOnly: isReadOnly(options),
   };
 }
 

@@ -124,6 +124,22 @@ describe("two resources with one device", () => {
     expect(verdict(cib(mount("a", device) + mount("b", `${device} ${more}`), APART))).toBe(wanted);
   });
 
+  test("enabling one of two existing copies is refused only if they share a node", () => {
+    const a = mount("a", "device=UUID=ab-12");
+    const [stopped, started] = [STOPPED, {}].map((role) => mount("b", "device=UUID=ab-12", role));
+    expect(verdict(cib(a + started, APART), cib(a + stopped, APART))).toBe("possible");
+    expect(verdict(cib(a + started), cib(a + stopped))).toBe("certain");
+  });
+
+  test("a target role under a rule is not certain", () => {
+    const rule = `<rule id="r" score="0"><date_expression id="d" operation="gt" start="2020-01-01"/></rule>`;
+    const ruled = mount("b").replace(
+      "</primitive>",
+      `${pairs("meta", "target-role=Stopped", rule)}</primitive>`,
+    );
+    expect(verdict(cib(mount("a") + ruled))).toBe("possible");
+  });
+
   test("a group or a colocation keeps them apart too, but the ban of a move does not", () => {
     const [a, b, c] = [mount("a"), mount("b"), mount("c", "device=/dev/sdc")];
     const bans = ban("a", "ash") + ban("c", "elm");
@@ -189,7 +205,9 @@ describe("a change", () => {
     ["force_clones=true device=UUID=ab-12", "", "none"],
     [`force_clones=true device=/dev/mapper/3${WWID}`, "", "certain"],
     ["fstype=ocfs2", "", "none"],
-    ["fstype=ext2 options=ro", "", "none"],
+    ["fstype=ext2 options=ro run_fsck=no", "", "none"],
+    ["fstype=ext2 options=ro", "", "possible"],
+    ["options=ro", "", "possible"],
   ])("that clones %j with %j: %s", (parameters, meta, wanted) => {
     const after = cib(`<clone id="c">${pairs("meta", meta)}${mount("a", parameters)}</clone>`);
     expect(verdict(after, cib(mount("a", parameters)))).toBe(wanted);

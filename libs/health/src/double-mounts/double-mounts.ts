@@ -34,7 +34,9 @@ export function doubleMounts(change: DocumentPair, nowMs: number): readonly Doub
   const versions = contestedMounts(change, nowMs);
   if (versions === null) return [];
   const conflicts = [
-    ...newConflicts(versions, "both-enabled", certainConflicts),
+    ...newConflicts(versions, "both-enabled", certainConflicts).map((conflict): Conflict =>
+      mayBeEarlierCopies(conflict, versions) ? { ...conflict, kind: "possible" } : conflict,
+    ),
     ...handovers(versions, change, nowMs),
     ...newConflicts(versions, "clone", cloneConflicts),
   ];
@@ -105,19 +107,33 @@ function certainConflicts(mounts: readonly PlacedMount[]): readonly Pair[] {
   return paired(enabled, certainRivals(enabled));
 }
 
+/** Copies of a disk that were configured before `uuid_is_shared` existed must remain usable. */
+function mayBeEarlierCopies({ mount, rival }: Pair, { old }: Versions): boolean {
+  if (mount.disk.kind !== "uuid" || mount.nodes.some((node) => rival.nodes.includes(node)))
+    return false;
+  const wasConfigured = (one: PlacedMount): boolean =>
+    old.some((other) => claimOf(other) === claimOf(one));
+  return wasConfigured(mount) && wasConfigured(rival);
+}
+
 function possibleConflicts(mounts: readonly PlacedMount[]): readonly Pair[] {
-  const clones = mounts.filter((mount) => isClonedDisk(mount) && !mount.isEnabled);
+  const clones = mounts.filter((mount) => isClonedDisk(mount) && !isCertainClone(mount));
   return [...paired(mounts, possibleRivals(mounts)), ...paired(clones, (mount) => mount)];
 }
 
 function cloneConflicts(mounts: readonly PlacedMount[]): readonly Pair[] {
-  const clones = mounts.filter((mount) => isClonedDisk(mount) && mount.isEnabled);
+  const clones = mounts.filter((mount) => isClonedDisk(mount) && isCertainClone(mount));
   return paired(clones, (mount) => mount);
 }
 
-function isClonedDisk({ clone, access, allowsClone, disk }: Mount): boolean {
+function isClonedDisk({ clone, access, hasOwnDisks, disk }: Mount): boolean {
   const isForOneNode = access === "exclusive" || access === "subvolume";
-  return clone !== null && isForOneNode && (disk.kind === "wwid" || !allowsClone);
+  return clone !== null && isForOneNode && (disk.kind === "wwid" || !hasOwnDisks);
+}
+
+/** The agents may start a read-only clone without `force_clones`, also on the nodes' own disks. */
+function isCertainClone({ isEnabled, isReadOnly, disk }: Mount): boolean {
+  return isEnabled && (disk.kind === "wwid" || !isReadOnly);
 }
 
 /**
