@@ -279,10 +279,18 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
     test("the neighbour's LUN is not mounted a second time", async () => {
       const node = await holder(2);
       const [pid, mark] = [await pidOf(2, node), site.cluster.events.mark()];
-      await whileChanged("neighbour's LUN", [device(1, 3)], [device(1, 2)], async () => {
-        await expect.poll(conditions, SLOWLY).toContain("action-held");
-        expect(await mountsOf(3)).toEqual([`${node}:/san/3`]);
-        expect(effectsSince(site.cluster, mark).starts).not.toHaveProperty("server1_fs");
+      await whileWriting("neighbour's LUN", async () => {
+        try {
+          // The cluster does not become idle while a start is held
+          await change(`resource update ${device(1, 3)}`);
+          await expect.poll(conditions, SLOWLY).toContain("action-held");
+          expect(await mountsOf(3)).toEqual([`${node}:/san/3`]);
+          expect(effectsSince(site.cluster, mark).starts).not.toHaveProperty("server1_fs");
+        } finally {
+          await change(`resource update ${device(1, 2)}`);
+        }
+        await idle();
+        await repair();
       });
       expect(await pidOf(2, node)).toBe(pid);
     });
