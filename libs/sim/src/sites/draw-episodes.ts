@@ -61,10 +61,6 @@ export function drawHarmlessEpisode(
   const candidates = site.resources.filter((one) => !isClone(one) || isPromotable(one));
   const target = targetOf(dice, dice.oneOf(candidates.length > 0 ? candidates : site.resources));
   const { top, id, primitive, home, spare } = target;
-  const isOnlyOrdered = (xml: string): boolean => xml.startsWith("<rsc_order") && !isClone(top);
-  const constraints = site.constraints.filter(
-    (xml) => !xml.includes(`'${id}'`) || isOnlyOrdered(xml),
-  );
   const [whole, own, ofNode, unmanaged] = waysOf(target, false);
   const remount = [`set-parameter ${primitive} path 2`, `hand-remount ${primitive}`];
   const switchOver = [`hand-switch-over ${id} ${home} ${spare}`, ...maybe(dice, `cleanup ${id}`)];
@@ -76,6 +72,15 @@ export function drawHarmlessEpisode(
     isClone(top) || dice.percent(15)
       ? within(dice.oneOf([whole!, own!]), ofClone ?? [...remount, 500, `cleanup ${id}`])
       : within(dice.oneOf(ways), dice.oneOf([moveByHand, spoiledSpare])(dice, target));
+  // If they find a group partly stopped, the resources that are ordered after it must stop
+  const isSeenToMove =
+    !("agent" in top) &&
+    episode[0] === unmanaged![0] &&
+    episode.some((line) => String(line).startsWith("hand-move"));
+  const keepsOrders = !isClone(top) && !isSeenToMove;
+  const constraints = site.constraints.filter(
+    (xml) => !xml.includes(`'${id}'`) || (keepsOrders && xml.startsWith("<rsc_order")),
+  );
   return { site: { ...site, constraints }, episode: [...episode, SETTLE_MS, "repair"] };
 }
 
