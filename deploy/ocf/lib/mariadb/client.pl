@@ -5,6 +5,9 @@ my $PEER_CONNECT_S = 2;
 my $PEER_MS = 5_000;
 # The part of an action's timeout that a query leaves for handling its failure
 my $RESERVE_MS = 3_000;
+# Keeps the client, which runs as root, from running shell commands and from sending local files
+our @CLIENT_FLAGS = qw(--binary-mode --local-infile=0);
+my %ENTITY = (lt => '<', gt => '>', amp => '&', quot => '"');
 my $HISTORY = 'select @@gtid_binlog_state as logged, @@gtid_slave_pos as replayed';
 
 # Returns the arguments that log a client in, locally unless there is a host.
@@ -19,13 +22,20 @@ sub login {
 
 # Returns the columns of all results by name, or dies. Options: host, account, limit_ms.
 sub query {
-    return { query_text(@_) =~ /^ *(\w+): (.*)$/mg };
+    return { query_fields(@_) };
 }
 
-sub query_text {
+# Returns the name and the value of each field, in order. In the client's other formats, an error
+# that quotes an application's statement could pass for further fields.
+sub query_fields {
+    my @found = query_xml(@_) =~ m{<field name="(\w+)"(?: xsi:nil="true" /|>([^<]*)</field)>}g;
+    return map { defined($_) ? s/&(lt|gt|amp|quot);/$ENTITY{$1}/gr : 'NULL' } @found;
+}
+
+sub query_xml {
     my ($statements, %options) = @_;
     my $left_ms = left_ms() - least($RESERVE_MS, left_ms() / 2);
-    my @flags = ('--vertical', $options{host} ? "--connect-timeout=$PEER_CONNECT_S" : ());
+    my @flags = (@CLIENT_FLAGS, '--xml', $options{host} ? "--connect-timeout=$PEER_CONNECT_S" : ());
     local $ENV{MYSQL_PWD} = parameter(($options{account} // 'replication') . '_passwd');
     my ($code, $text) = in_child(least($left_ms, $options{limit_ms} // $left_ms), sub {
         pipe(my $out, my $in) or return 1;

@@ -15,13 +15,12 @@
 # A restore brings back an old state. The seal detects it, by file times that no tool can set.
 # Licence: Apache-2.0.
 use strict;
-use Fcntl qw(O_CREAT O_EXCL O_WRONLY);
 
 my $state;
 
 sub copy_state {
     return $state if $state;
-    my $stored = parse_fields(file_text(data_file('quorate-state')));
+    my $stored = parse_fields(owned_text(data_file('quorate-state')));
     my $is_intact = $stored->{seal} && $stored->{seal} eq seal();
     my %blank = (followed => 0, elected => 0, dropped => 0, reported => -1);
     return $state = { %blank, $is_intact ? %$stored : () };
@@ -53,18 +52,9 @@ sub write_durably {
     my $file = create_file("$path.new");
     print $file $text;
     close $file or die "cannot write $path.new: $!\n";
-    must_run('sync', "$path.new");
-    rename "$path.new", $path or die "cannot replace $path: $!\n";
-    must_run('sync', parameter('datadir'));
-}
-
-# The server's user owns the file, so that the package's scripts have no reason to touch it.
-sub create_file {
-    my ($path) = @_;
-    unlink $path;
-    sysopen(my $file, $path, O_WRONLY | O_CREAT | O_EXCL, 0600) or die "cannot create $path: $!\n";
-    chown((stat parameter('datadir'))[4, 5], $file);
-    return $file;
+    sync_files("$path.new");
+    rename_file("$path.new", $path);
+    sync_files(parameter('datadir'));
 }
 
 1;

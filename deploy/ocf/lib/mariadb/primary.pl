@@ -91,10 +91,13 @@ sub has_unlisted_replica {
     my %ids = map { $_ => ($copies->{$_} // {})->{id} // $known{$_} // 0 } all_nodes();
     save_state(members => join ',', map { "$_:$ids{$_}" } sort keys %ids);
     # Listed twice, because a replica may come or go meanwhile
-    my $text = query_text('show slave hosts; '
+    my @fields = query_fields('show slave hosts; '
         . "show global status like 'rpl_semi_sync_master_clients'; show slave hosts");
-    my %connected = map { $_ => 1 } $text =~ /^ *Server_id: (\d+)$/mg;
-    my ($confirming) = $text =~ /^ *Value: (\d+)$/m;
+    my ($confirming, %connected);
+    while (my ($name, $value) = splice @fields, 0, 2) {
+        $connected{$value} = 1 if $name eq 'Server_id';
+        $confirming = $value if $name eq 'Value';
+    }
     return $confirming > grep { $connected{$_} } values %ids;
 }
 

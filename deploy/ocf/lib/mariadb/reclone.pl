@@ -3,6 +3,7 @@
 use strict;
 use Fcntl qw(:flock);
 
+our @CLIENT_FLAGS;
 my $ATTEMPTS_MAX = 5;
 my $JOB_S = 48 * 3600;
 my $SYSTEM_SCHEMAS = "'mysql', 'information_schema', 'performance_schema', 'sys'";
@@ -38,20 +39,29 @@ sub reclone {
         $ENV{OCF_RESKEY_CRM_meta_timeout} = $JOB_S * 1000;
         $ENV{MYSQL_PWD} = parameter('replication_passwd');
         print STDERR eval { replace_data($host) } ? "copied the data of $host\n" : $@;
-        unlink map { data_file("quorate-$_.sql") } qw(data accounts old);
+        remove_files(map { data_file("quorate-$_.sql") } qw(data accounts old));
         return 0;
     });
 }
 
 sub is_recloning {
-    open(my $log, '<', data_file('quorate-reclone.log')) or return 0;
+    my $log = eval { open_owned(data_file('quorate-reclone.log')) } // return 0;
     return !flock $log, LOCK_SH | LOCK_NB;
 }
 
 sub stop_recloning {
     return if !is_recloning();
-    my ($group) = file_text(data_file('quorate-reclone.log')) =~ /^(\d+)$/m;
-    kill 'KILL', -$group if $group && $group > 1;
+    my ($group) = owned_text(data_file('quorate-reclone.log')) =~ /^([1-9]\d*)$/m;
+    kill 'KILL', -$group if $group && is_reclone_job($group);
+}
+
+# The server's account can write any number into the log, so the kernel must confirm it.
+sub is_reclone_job {
+    my ($pid) = @_;
+    my ($user) = file_text("/proc/$pid/status") =~ /^Uid:\s+(\d+)/m or return 0;
+    my $log = file_id(data_file('quorate-reclone.log'));
+    return $user == $< && $log ne '' && file_id("/proc/$pid/fd/2") eq $log
+        && file_text("/proc/$pid/comm") eq file_text('/proc/self/comm');
 }
 
 sub is_half_loaded {
@@ -64,8 +74,8 @@ sub replace_data {
     if (!is_half_loaded()) {
         dump_to('old', login(), @DUMP_FLAGS, '--all-databases');
         my $kept = data_file('quorate-lost-' . time() . '.sql');
-        rename data_file('quorate-old.sql'), $kept or die "cannot create $kept: $!\n";
-        must_run('sync', $kept);
+        rename_file(data_file('quorate-old.sql'), $kept);
+        sync_files($kept);
         write_durably('quorate-incomplete', '');
     }
     my $unlogged = 'set sql_log_bin = 0, foreign_key_checks = 0';
@@ -81,8 +91,8 @@ sub replace_data {
     query("$unlogged; update mysql.event set status = 'SLAVESIDE_DISABLED' "
         . "where status = 'ENABLED'; flush privileges; reset master; "
         . "set global gtid_binlog_state = '$position'; set global gtid_slave_pos = '$position'");
-    must_run('sync', '--file-system', parameter('datadir'));
-    return unlink data_file('quorate-incomplete');
+    sync_files('--file-system', parameter('datadir'));
+    return remove_files(data_file('quorate-incomplete'));
 }
 
 # Returns the position of the dump. Only InnoDB has snapshots, so all else must not change.
@@ -101,7 +111,8 @@ sub dump_primary {
     dump_to('accounts', @source, @rows_only, 'mysql', @SYSTEM_TABLES);
     die "definitions or accounts changed during the dump\n" if definitions_at($host) ne $before;
     my $marker = '^-- SET GLOBAL gtid_slave_pos=';
-    return position_of(must_run('grep', '-a', $marker, data_file('quorate-data.sql')));
+    my $dump = data_file('quorate-data.sql');
+    return position_of(as_owner(sub { must_run('grep', '-a', $marker, $dump) }));
 }
 
 # Returns a number that every statement on definitions or accounts changes.
@@ -130,8 +141,9 @@ sub dump_to {
 
 sub load {
     my ($name) = @_;
-    my @flags = ('--binary-mode', '--max-allowed-packet=1G', '--init-command=set sql_log_bin = 0');
-    open(STDIN, '<', data_file("quorate-$name.sql")) or die "cannot read the dump: $!\n";
+    my @flags = (@CLIENT_FLAGS, '--max-allowed-packet=1G', '--init-command=set sql_log_bin = 0');
+    my $dump = open_owned(data_file("quorate-$name.sql")) // die "cannot read the dump\n";
+    open(STDIN, '<&', $dump) or die "cannot read the dump: $!\n";
     system(parameter('client_binary'), login(), @flags, 'mysql') == 0
         or die "loading the dump failed\n";
 }

@@ -26,7 +26,8 @@ sub replay_relay_log {
     save_state(%scan);
     return undef if !$is_done;
     return $scan{scan_end} if !defined $scan{scan_first};
-    my ($number, $offset) = split /:/, $scan{scan_first};
+    my ($number, $offset) = $scan{scan_first} =~ /^(\d+):(\d+)\z/
+        or die "the position in the relay log is damaged\n";
     my $name = quoted(($files->{$number} // die "the relay log was deleted\n") =~ s{.*/}{}r);
     query("change master to master_use_gtid = no, relay_log_file = $name, "
         . "relay_log_pos = $offset; start slave sql_thread");
@@ -48,7 +49,8 @@ sub relay_files {
     my ($stem) = $status->{Relay_Log_File} =~ /^(.+)\.\d+\z/ or return {};
     my $directory = $status->{relay_log} =~ s{[^/]*\z}{}r;
     $directory = data_file($directory) if $directory !~ m{^/};
-    opendir(my $entries, $directory) or die "cannot read $directory: $!\n";
+    my $entries;
+    as_owner(sub { opendir($entries, $directory) or die "cannot read $directory: $!\n" });
     return { map { /^\Q$stem\E\.(\d+)\z/ ? ($1 + 0, "$directory$_") : () } readdir $entries };
 }
 
@@ -93,7 +95,7 @@ sub ends_transaction {
 # Returns true as soon as `$visit` does. An event that a crash has cut off was never confirmed.
 sub each_event {
     my ($path, $offset, $visit) = @_;
-    open(my $file, '<:raw', $path) or die "cannot read $path: $!\n";
+    my $file = open_owned($path) // die "cannot read $path\n";
     my $size = -s $file || 0;
     seek $file, $offset, 0;
     while ($offset + $HEADER_BYTES <= $size) {

@@ -4,17 +4,26 @@ use strict;
 my $POLL_MS = 100;
 my $ANSWER_MS = 2_000;
 my $WNOHANG = 1;
+my $NAME_LENGTH_MAX = 15; # of a program's name in /proc
 
 # The server is recognized by its working directory, because it has no pid file during recovery.
 sub server_pid {
     my $datadir = file_id(parameter('datadir'));
-    my ($listed) = file_text(parameter('pid')) =~ /^(\d+)/;
-    my $is_server = sub { file_text("/proc/$_[0]/comm") =~ /^(?:mariadbd|mysqld)(?![-_]safe)/ };
+    my ($listed) = owned_text(parameter('pid')) =~ /^(\d+)/;
+    my $is_server = sub { is_server_name(file_text("/proc/$_[0]/comm") =~ s/\n\z//r) };
     return $listed if $listed && $is_server->($listed) && has_our_pid_file($listed);
     opendir(my $proc, '/proc') or die "cannot read /proc: $!\n";
     my @servers = grep { /^\d+\z/ && $is_server->($_) } readdir $proc;
     my ($pid) = grep { $datadir ne '' && file_id("/proc/$_/cwd") eq $datadir } @servers;
     return $pid;
+}
+
+# A dump, an exporter or the wrapper mariadbd-safe may run in the data directory too.
+sub is_server_name {
+    my ($name) = @_;
+    return 0 if $name !~ /^(?:mariadbd|mysqld)(?![-_]safe)/;
+    return $name =~ /^(?:mariadbd|mysqld)(?:-debug|-?[\d.]+)?\z/
+        || $name eq substr(parameter('binary') =~ s{.*/}{}r, 0, $NAME_LENGTH_MAX);
 }
 
 sub has_our_pid_file {
@@ -38,7 +47,7 @@ sub incarnation {
 sub start_server {
     my (@flags) = @_;
     prepare_files();
-    unlink parameter('pid');
+    remove_files(parameter('pid'));
     my @command = (
         parameter('binary'), '--defaults-file=' . parameter('config'),
         '--pid-file=' . parameter('pid'), '--log-error=' . parameter('log'),
@@ -64,12 +73,14 @@ sub start_server {
 sub prepare_files {
     my @owner = ('-o', parameter('user'), '-g', parameter('group'));
     for my $directory (map { parameter($_) =~ s{/[^/]*\z}{}r } qw(pid socket log)) {
-        must_run('install', '-d', @owner, $directory) if !-d $directory;
+        create_with($directory, 'install', '-d', @owner, $directory) if !-d $directory;
     }
-    must_run('install', '-m', '640', @owner, '/dev/null', parameter('log')) if !-e parameter('log');
+    my $log = parameter('log');
+    create_with($log, 'install', '-m', '640', @owner, '/dev/null', $log) if !-e $log;
     return if -d data_file('mysql') || !is_true(parameter('enable_creation'));
     my @places = map { "--$_=" . parameter($_) } qw(datadir user);
-    must_run('mariadb-install-db', '--defaults-file=' . parameter('config'), @places);
+    my $config = '--defaults-file=' . parameter('config');
+    create_with(data_file('mysql'), 'mariadb-install-db', $config, @places);
 }
 
 # Kills a server that is too slow: its logs are durable, and a failed stop would fence the node.
@@ -85,7 +96,7 @@ sub stop_server {
         die "MariaDB (pid $pid) does not exit\n" if left_ms() <= $POLL_MS;
         pause_ms($POLL_MS);
     }
-    unlink parameter('pid');
+    remove_files(parameter('pid'));
 }
 
 # Runs a sub in a child that outlives the agent, and returns its pid.
@@ -122,6 +133,7 @@ sub file_id {
     return join ':', (stat $path)[0, 1];
 }
 
+# Only for the kernel's files: see owned_text.
 sub file_text {
     my ($path) = @_;
     open(my $file, '<', $path) or return '';

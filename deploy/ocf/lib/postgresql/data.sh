@@ -2,6 +2,9 @@
 # A branch is TIMELINE@FORK@GENERATION. Two promotions can choose the same timeline and fork, so
 # each also leaves its generation in the history file. It is 0 if this agent did not promote.
 TAG='# quorate generation'
+# A pattern for the names of history files
+printf -v HISTORY '[0-9A-F]%.0s' {1..8}
+HISTORY+=.history
 
 # control FIELD [DIRECTORY] prints a field of the control file
 control() {
@@ -23,37 +26,53 @@ needs_backup_end() {
 
 # The power may have failed between the two renames that replace the data.
 finish_replacement() {
-  if [[ ! -e $data && -e $data.new/standby.signal ]]; then mv -T "$data.new" "$data"; fi
+  if [[ ! -e $data && -e $data.new/standby.signal ]]; then beside "$data" mv -T "$data.new" "$data"; fi
 }
 
 # Turns the history file of timeline $1 into its branches, oldest first, with spaces around each.
+# Fails if a line is neither a comment nor a fork.
 lineage() {
-  awk -v last="$1" -v tag="$TAG" 'BEGIN { origin = "@0/0@0" }
+  awk -v last="$1" -v tag="$TAG" 'BEGIN { origin = "@0/0@0"; generation = 0 }
+    function is_number(text) { return text ~ /^(0|[1-9][0-9]*)$/ && length(text) <= 10 }
     index($0, tag) == 1 { generation = $NF }
-    $1 ~ /^[0-9]+$/ {
-      printf " %s%s", $1, origin
-      origin = "@" $2 "@" (generation + 0)
+    NF == 0 || $1 ~ /^#/ { next }
+    !is_number($1) || !is_number(generation) || $2 !~ /^[0-9A-F]+\/[0-9A-F]+$/ || length($2) > 17 {
+      is_damaged = 1
+      exit
+    }
+    {
+      branches = branches " " $1 origin
+      origin = "@" $2 "@" generation
       generation = 0
     }
-    END { print " " last origin " " }'
+    END { if (is_damaged) exit 1; print branches " " last origin " " }'
 }
 
+# lineage_of FILE reads a history file.
+lineage_of() {
+  local name=${1##*/} text
+  text=$(read_owned "$1") && lineage $((0x${name%.history})) <<<"$text"
+}
+
+# Fails if the text is not a position in the WAL.
 lsn_number() {
-  echo $(((0x${1%/*} << 32) + 0x${1#*/}))
+  [[ $1 =~ ^([0-7]?[0-9A-F]{1,7})/([0-9A-F]{1,8})$ ]] &&
+    echo $(((0x${BASH_REMATCH[1]} << 32) + 0x${BASH_REMATCH[2]}))
 }
 
 # Sets `timeline`, `branch` and `branches` from the newest WAL. The control file lags behind a
 # promotion, and a standby also fetches the history of timelines that it never reaches.
 read_branch() {
-  local file name newest=/dev/null
+  local file name newest=''
   timeline=1
-  for file in "$data"/pg_wal/????????.history; do
+  for file in "$data"/pg_wal/$HISTORY; do
     if [[ -e $file ]] && compgen -G "${file%.history}????????????????" >/dev/null; then
       name=${file##*/}
       timeline=$((0x${name%.history})) newest=$file
     fi
   done
-  branches=$(lineage $timeline <"$newest") || return
+  branches=' 1@0/0@0 '
+  [[ -z $newest ]] || branches=$(lineage_of "$newest") || return
   branch=${branches% }
   branch=${branch##* }
 }
@@ -62,9 +81,9 @@ read_branch() {
 forget_unreached_timelines() {
   local file name
   [[ ! -e $data/backup_label ]] && read_branch || return 0
-  for file in "$data"/pg_wal/????????.history; do
+  for file in "$data"/pg_wal/$HISTORY; do
     name=${file##*/}
-    if [[ -e $file ]] && ((0x${name%.history} > timeline)); then rm -f "$file"; fi
+    if [[ -e $file ]] && ((0x${name%.history} > timeline)); then as_owner rm -f "$file"; fi
   done
 }
 
@@ -80,7 +99,7 @@ tag_next_branch() {
 # A restored copy has forgotten commits that its node acknowledged. PostgreSQL updates the control
 # file in place, so its inode and birth time show whether the files were replaced.
 identity_of() {
-  stat -c '%i %W' "$1/global/pg_control"
+  as_owner stat -c '%i %W' "$1/global/pg_control"
 }
 
 # store_identity DIRECTORY TEXT
@@ -95,5 +114,7 @@ mark_intact() {
 
 # Data from before the upgrade has no mark until its first monitor.
 is_intact() {
-  [[ ! -e $data/quorate.identity || $(<"$data/quorate.identity") == "$(identity_of "$data")" ]]
+  local mark
+  [[ -e $data/quorate.identity ]] || return 0
+  mark=$(read_owned "$data/quorate.identity") && [[ -n $mark && $mark == "$(identity_of "$data")" ]]
 }

@@ -49,22 +49,26 @@ compare_with_primary() (
   # The WAL must fit, and so must any later history that the standby has fetched
   read_branch || exec echo unknown
   ours=" "
-  for file in "$data"/pg_wal/????????.history; do newest=$file; done
-  if [[ -e $newest ]]; then ours=$(lineage $((0x$(basename "$newest" .history))) <"$newest"); fi
+  for file in "$data"/pg_wal/$HISTORY; do newest=$file; done
+  [[ ! -e $newest ]] || ours=$(lineage_of "$newest") || exec echo unknown
 
   answer=$(ask_primary IDENTIFY_SYSTEM) || exec echo unknown
   IFS='|' read -r system timeline _ <<<"$answer"
+  is_number "$timeline" || exec echo unknown
   [[ $system == "$(field 'Database system identifier')" ]] || exec echo foreign
   history=
   ((timeline == 1)) || history=$(ask_primary "TIMELINE_HISTORY $timeline") || exec echo unknown
-  theirs=$(lineage "$timeline" <<<"${history#*|}")
+  theirs=$(lineage "$timeline" <<<"${history#*|}") || exec echo unknown
 
   # True if the primary left timeline $1 before position $2
   is_past_fork() {
-    [[ $theirs =~ \ $1@[^\ ]+\ [0-9]+@([0-9A-F/]+) ]] && (($2 > $(lsn_number "${BASH_REMATCH[1]}")))
+    local fork
+    [[ $theirs =~ \ "$1"@[^\ ]+\ [0-9]+@([0-9A-F/]+) ]] || return
+    fork=$(lsn_number "${BASH_REMATCH[1]}") || exec echo unknown
+    (($2 > fork))
   }
-  checkpoint=$(lsn_number "$(field 'Latest checkpoint location')")
-  replayed=$(lsn_number "$(field 'Minimum recovery ending location')")
+  checkpoint=$(lsn_number "$(field 'Latest checkpoint location')") &&
+    replayed=$(lsn_number "$(field 'Minimum recovery ending location')") || exec echo unknown
   # The control file of a crashed primary does not say where its WAL ends
   if has_crashed_as_primary || [[ $theirs != "$ours"* || $theirs != "$branches"* ]] ||
     [[ -e $data/quorate.gap ]] || is_past_fork "${1:-0}" "${2:-0}" ||

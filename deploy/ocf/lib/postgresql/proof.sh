@@ -10,7 +10,7 @@ contains() {
 # each character that no node's name has becomes "_".
 parse_standby_names() {
   local rest=${1//[[:space:]]/ } name
-  local counted='^ *([Aa][Nn][Yy] +|[Ff][Ii][Rr][Ss][Tt] +)?([0-9]+) *\((.*)\) *$'
+  local counted='^ *([Aa][Nn][Yy] +|[Ff][Ii][Rr][Ss][Tt] +)?([0-9]{1,9}) *\((.*)\) *$'
   local item='^ *("(([^"]|"")*)"|([^ ",()]+)) *(,(.*))?$'
   acks=0 names=
   [[ -n $rest ]] || return 0

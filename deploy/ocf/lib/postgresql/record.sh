@@ -57,7 +57,7 @@ set_score() {
 # Sets the facts of the running server. `position` is the end of its WAL. After a start, it is empty
 # until the local WAL is replayed, and the received position is then rounded down to a segment.
 read_server() {
-  local answer
+  local answer fields
   answer=$(ask_local -c "select system_identifier,
       case when not pg_is_in_recovery() then pg_current_wal_flush_lsn()
         when received is not null then greatest(received, replayed) end - '0/0',
@@ -69,6 +69,8 @@ read_server() {
       translate(current_setting('synchronous_standby_names'), E'\n', ' ')
     from pg_control_system(), pg_last_wal_receive_lsn() received,
       pg_last_wal_replay_lsn() replayed") || return
+  fields='^[0-9-]+(\|(0|[1-9][0-9]{0,17})?){2}\|[A-Za-z]*\|[tf]\|[A-Za-z0-9._ -]*\|'
+  [[ $answer =~ $fields ]] || return
   IFS='|' read -r system position replayed replay_wait is_durable connected setting <<<"$answer"
   parse_standby_names "$setting" && read_branch
 }

@@ -1,24 +1,21 @@
 # The local PostgreSQL server: its parameters, settings and processes. Needs PostgreSQL 14 or later.
 export LC_ALL=C
+. "$lib/account.sh"
 bindir=${OCF_RESKEY_bindir:-/usr/bin}
-owner=${OCF_RESKEY_system_user:-postgres}
 pgdata=${OCF_RESKEY_pgdata:-/var/lib/pgsql/data}
 start_opts=${OCF_RESKEY_start_opts:-}
 data=$(realpath -m "${OCF_RESKEY_datadir:-$pgdata}")
 endpoint=(-d postgres -h "${OCF_RESKEY_pghost:-/var/run/postgresql}"
   -p "${OCF_RESKEY_pgport:-5432}")
 timeout_s=$((${OCF_RESKEY_CRM_meta_timeout:-60000} / 1000))
-IFS=: read -r _ _ _ group _ home _ <<<"$(getent passwd "$owner")"
 # Held on descriptor 9 during a start and during a copy, so that they exclude each other
 lock=/run/postgresql-rejoin${data//\//-}.lock
 cd /
 
-as_owner() {
-  HOME=$home setpriv --reuid "$owner" --regid "$group" --init-groups "$@" 9>&-
-}
-
+# With another search_path, the superuser might call a function that an application has defined.
 ask_local() {
-  as_owner timeout "$timeout_s" "$bindir/psql" -XqAtw -v ON_ERROR_STOP=1 "${endpoint[@]}" "$@"
+  PGOPTIONS="${PGOPTIONS:-} -c search_path=pg_catalog" \
+    as_owner timeout "$timeout_s" "$bindir/psql" -XqAtw -v ON_ERROR_STOP=1 "${endpoint[@]}" "$@"
 }
 
 # configured NAME prints a setting from the files, whether or not the server runs
@@ -40,7 +37,11 @@ list_processes() {
 
 # Sets `postmaster` to its id. After a reboot, the id in the file may be another program's.
 find_postmaster() {
-  read -r postmaster 2>/dev/null <"$data/postmaster.pid" && [[ -d /proc/$postmaster ]] || return
+  local name
+  postmaster=$(read_owned "$data/postmaster.pid" 2>/dev/null)
+  postmaster=${postmaster%%$'\n'*}
+  is_number "$postmaster" && read -r name 2>/dev/null <"/proc/$postmaster/comm" &&
+    [[ $name == postgres || $name == postmaster ]] || return
   # Without CAP_SYS_PTRACE, only the owner can read the link
   [[ /proc/$postmaster/cwd -ef $data ]] || as_owner test "/proc/$postmaster/cwd" -ef "$data"
 }
@@ -68,13 +69,14 @@ await() {
 # failure: it continues after the start.
 start_standby() {
   as_owner touch "$data/standby.signal" || return
-  has_processes || rm -f "$data/postmaster.pid"
+  has_processes || as_owner rm -f "$data/postmaster.pid"
   as_owner "$bindir/pg_ctl" -s -D "$pgdata" -o "$start_opts" -w -t $((timeout_s / 4 + 1)) start ||
     is_recovering
 }
 
-has_no_postmaster() {
-  ! find_postmaster
+# A zombie has no working directory.
+has_postmaster_ended() {
+  [[ ! -e $data/postmaster.pid ]] || { [[ ! -e /proc/$postmaster/cwd ]] && ! find_postmaster; }
 }
 
 has_no_processes() {
@@ -87,7 +89,7 @@ stop_server() {
   local signal
   if find_postmaster; then
     kill -INT "$postmaster"
-    await $((timeout_s * 2 / 3)) has_no_postmaster
+    await $((timeout_s * 2 / 3)) has_postmaster_ended
   fi
   for signal in QUIT KILL; do
     has_processes || return 0

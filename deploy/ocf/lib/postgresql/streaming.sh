@@ -6,7 +6,7 @@ overrides=$data/postgresql.auto.conf
 OLDEST_WAL=$sync_id-oldest-wal
 
 is_held() {
-  grep -qsxF "$HOLD" "$overrides"
+  [[ $'\n'$(read_owned "$overrides")$'\n' == *$'\n'"$HOLD"$'\n'* ]]
 }
 
 reload_settings() {
@@ -60,7 +60,7 @@ publish_oldest_wal() {
   local oldest
   oldest=$(ask_local -c "select min((substr(name, 9, 8) || '/0')::pg_lsn - '0/0'
       + ('x' || substr(name, 17))::bit(32)::bigint * bytes_per_wal_segment)
-    from pg_ls_waldir(), pg_control_init() where name ~ '^[0-9A-F]{24}$'") &&
+    from pg_ls_waldir(), pg_control_init() where name ~ '^[0-9A-F]{24}$'") && is_number "$oldest" &&
     private_attribute "$OLDEST_WAL" --update "$oldest"
 }
 

@@ -26,6 +26,8 @@ export async function readPostgresql(
     PGPORT: parameters["pgport"] || "5432",
     PGDATABASE: database,
     PGUSER: user,
+    // The superuser must not call a function that the database's owner has defined
+    PGOPTIONS: "-c search_path=pg_catalog",
   };
   const args = ["-XqAtw", "-c", QUERY];
   // Only the user changes. `su` and `runuser` would log a PAM session for every check
