@@ -95,6 +95,12 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ["rm /run/db/*/data/quorate-*; each start 2 3 1; promote 1; each rejoin 2 3"],
     ["cut_off 2; insert 1 1 5; crash 1; monitor 2; promote 3; rejoin 2; rows 2", "5"],
   ],
+  "a server without a free connection keeps its role, but fails a probe": [
+    SITE,
+    ["sql 1 'set global max_connections = 10'; fill 1"],
+    ["interval=10000 role=Promoted agent 1 monitor || echo $?", "8"],
+    ["agent 1 monitor || echo $?", "1"],
+  ],
   "an asynchronous site promotes its last server": [
     ["create_site 0; record mode", "async"],
     ["each crash 1 3; promote 2; insert 2 1 1; rows 2", "1"],

@@ -54,6 +54,14 @@ lock() {
 }
 unlock() { sql $1 "kill $(sql $1 "select id $THREADS state = 'User sleep'")"; }
 
+# Opens sessions until the server refuses one.
+fill() {
+  while sql $1 'do 1' &>/dev/null; do
+    sql $1 'do sleep(1000)' &>/dev/null &
+    sleep 0.2
+  done
+}
+
 # Leaves a statement on server 1 waiting for a replica.
 unconfirmed() {
   each cut_off 2 3

@@ -50,6 +50,12 @@ sub query_xml {
     return $text;
 }
 
+# True for the errors about too many connections, in all or of one account.
+sub is_full {
+    my ($error) = @_;
+    return scalar($error =~ /^ERROR (?:1040|1203|1226) / || $error =~ /^ERROR 2002 .* 1040 - /);
+}
+
 sub quoted {
     my ($text) = @_;
     return "'" . $text =~ s/(['\\])/\\$1/gr . "'";

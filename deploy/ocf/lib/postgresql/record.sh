@@ -63,7 +63,9 @@ read_server() {
         when received is not null then greatest(received, replayed) end - '0/0',
       replayed - '0/0',
       (select wait_event from pg_stat_activity where backend_type = 'startup'),
-      current_setting('synchronous_commit') in ('on', 'remote_apply'),
+      current_setting('synchronous_commit') in ('on', 'remote_apply') and not exists (
+        select from pg_db_role_setting, unnest(setconfig) pair
+        where pair ~* '^synchronous_commit=(?!(on|true|yes|1|remote_apply)$)'),
       (select string_agg(regexp_replace(application_name, '[^A-Za-z0-9._-]|^$', '_', 'g'), ' ')
         from pg_stat_replication where sync_priority > 0),
       translate(current_setting('synchronous_standby_names'), E'\n', ' ')

@@ -1,6 +1,7 @@
 # The local PostgreSQL server: its parameters, settings and processes. Needs PostgreSQL 14 or later.
 export LC_ALL=C
 . "$lib/account.sh"
+. "$lib/limits.sh"
 bindir=${OCF_RESKEY_bindir:-/usr/bin}
 pgdata=${OCF_RESKEY_pgdata:-/var/lib/pgsql/data}
 start_opts=${OCF_RESKEY_start_opts:-}
@@ -10,6 +11,7 @@ endpoint=(-d postgres -h "${OCF_RESKEY_pghost:-/var/run/postgresql}"
 timeout_s=$((${OCF_RESKEY_CRM_meta_timeout:-60000} / 1000))
 # Held on descriptor 9 during a start and during a copy, so that they exclude each other
 lock=/run/postgresql-rejoin${data//\//-}.lock
+ARCHIVE_S=10
 cd /
 
 # With another search_path, the superuser might call a function that an application has defined.
@@ -56,6 +58,16 @@ is_recovering() {
   (($? == 1))
 }
 
+# True if the server refuses a session because all are in use. Its message may be translated, so the
+# number of its processes counts too.
+is_full() {
+  local said limit
+  said=$(ask_local -c select 2>&1)
+  (($? == 2)) && as_owner "$bindir/pg_isready" -q -t "$timeout_s" "${endpoint[@]}" || return
+  [[ $said != *'too many clients'* && $said != *'connection slots are reserved'* ]] || return 0
+  limit=$(configured max_connections) && is_number "$limit" && (($(list_processes | wc -l) > limit))
+}
+
 # await SECONDS COMMAND... repeats the command until it succeeds, at first very often.
 await() {
   local end=$((SECONDS + $1)) tries=0
@@ -68,15 +80,39 @@ await() {
 # As a standby, even a crashed primary writes no WAL, so it cannot diverge. A long recovery is no
 # failure: it continues after the start.
 start_standby() {
+  local options
   as_owner touch "$data/standby.signal" || return
+  launch || { has_no_processes && options=$(raised_limits) && launch "$options"; }
+}
+
+# launch [OPTIONS]
+launch() {
   has_processes || as_owner rm -f "$data/postmaster.pid"
-  as_owner "$bindir/pg_ctl" -s -D "$pgdata" -o "$start_opts" -w -t $((timeout_s / 4 + 1)) start ||
-    is_recovering
+  as_owner "$bindir/pg_ctl" -s -D "$pgdata" -o "$start_opts${1:-}" -w -t $((timeout_s / 4 + 1)) \
+    start || is_recovering
 }
 
 # A zombie has no working directory.
 has_postmaster_ended() {
   [[ ! -e $data/postmaster.pid ]] || { [[ ! -e /proc/$postmaster/cwd ]] && ! find_postmaster; }
+}
+
+# True if a shutdown has written and sent all WAL, and has archived none for ARCHIVE_S seconds.
+is_archiver_stuck() {
+  local changed name
+  ((SECONDS >= archive_check_s)) || return
+  archive_check_s=$((SECONDS + 1))
+  changed=$(stat -c %y "$data/pg_wal/archive_status")
+  if [[ $changed != "$archive_changed" ]]; then
+    archive_changed=$changed archive_check_s=$((SECONDS + ARCHIVE_S))
+    return 1
+  fi
+  [[ $(control 'Database cluster state') == 'shut down' ]] || return
+  for name in $(list_processes); do ! grep -qs walsender "/proc/$name/cmdline" || return; done
+}
+
+has_shut_down() {
+  has_postmaster_ended || is_archiver_stuck
 }
 
 has_no_processes() {
@@ -86,10 +122,10 @@ has_no_processes() {
 # A failed stop gets the node fenced, so a server that does not shut down in time is killed. The
 # next start replays the WAL, as after a power cut.
 stop_server() {
-  local signal
+  local signal archive_changed='' archive_check_s=$SECONDS
   if find_postmaster; then
     kill -INT "$postmaster"
-    await $((timeout_s * 2 / 3)) has_postmaster_ended
+    await $((timeout_s * 2 / 3)) has_shut_down
   fi
   for signal in QUIT KILL; do
     has_processes || return 0
