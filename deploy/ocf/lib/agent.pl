@@ -21,7 +21,7 @@ our $OCF_STOP_BLOCKED = 201;
 our $OCF_OTHER_DISK = 203;
 
 my $WNOHANG = 1;
-my $OUTPUT_MAX = 65_536;
+our $OUTPUT_MAX = 65_536;
 my $LOOK_MS = 20;
 my $TIMEOUT_MS_DEFAULT = 20_000;
 # Time reserved from the action's timeout, to report a failure before the executor kills the agent.

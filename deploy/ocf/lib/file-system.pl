@@ -742,6 +742,24 @@ sub status_file {
     return parameter('directory') . '/' . parameter('statusfile_prefix') . "${name}_$host";
 }
 
+# Changes into the status file's directory, and returns the file's name, or undef. The service that
+# uses the file system may own it, so a link that is not root's could direct the write anywhere.
+sub enter_status_directory {
+    my ($may_create) = @_;
+    my @names = substr(status_file(), length parameter('directory')) =~ m{[^/]+}g;
+    my $file = pop @names;
+    chdir parameter('directory') or return undef;
+    for my $name (@names) {
+        mkdir $name if $may_create;
+        my ($device, $inode, $user) = (lstat $name)[0, 1, 4];
+        ($device, $inode) = stat $name if -l _ && $user == 0;
+        next if chdir($name) && join(' ', (stat '.')[0, 1]) eq "$device $inode";
+        print STDERR "$name is neither a directory nor a link of root's\n";
+        return undef;
+    }
+    return "./$file";
+}
+
 sub write_status_file {
     my ($mount) = @_;
     my $file = status_file();
@@ -749,24 +767,30 @@ sub write_status_file {
     my $direct = $mount->{source} =~ m{^/dev/} ? 'direct,' : '';
     my $words = 'written at ' . uptime_ms() . " ms after the start of the system\n";
     my ($code, $text) = in_time("the file system on $mount->{directory}", sub {
-        make_directory($file =~ s{/[^/]*\z}{}r);
+        my $name = enter_status_directory(1) // return 1;
+        unlink $name if -l $name;
         pipe(my $out, my $in);
         syswrite $in, $words;
         close $in;
         open(STDIN, '<&', $out);
-        return become('dd', "of=$file", "oflag=${direct}sync", 'conv=fsync,sync', 'bs=4k',
+        return become('dd', "of=$name", "oflag=${direct}sync,nofollow", 'conv=fsync,sync', 'bs=4k',
             'status=none');
     });
     finish($OCF_ERR_GENERIC, "status file $file cannot be written: $text") if $code != 0;
-    ($code, $text) = in_time("the file system on $mount->{directory}",
-        'dd', "if=$file", "iflag=${direct}sync", 'bs=4k', 'count=1', 'status=none');
+    ($code, $text) = in_time("the file system on $mount->{directory}", sub {
+        my $name = enter_status_directory(0) // return 1;
+        return become('dd', "if=$name", "iflag=${direct}sync,nofollow", 'bs=4k', 'count=1',
+            'status=none');
+    });
     finish($OCF_ERR_GENERIC, "status file $file does not hold what was written: $text")
         if $code != 0 || index($text, $words) != 0;
 }
 
 sub remove_status_file {
     my $file = status_file();
-    my ($errno) = in_time('the file system', sub { unlink($file) ? 0 : $! + 0 });
+    my ($errno) = in_time('the file system', sub {
+        return unlink(enter_status_directory(0) // return $! + 0 || 1) ? 0 : $! + 0;
+    });
     log_line("status file $file is left: error $errno") if $errno != 0;
 }
 

@@ -70,6 +70,18 @@ describe.runIf(canCompareAgents)("the identity of a disk", () => {
     await sandbox.remove();
   });
 
+  test.each([
+    "ln -s ../private mnt/s; chown -h nobody mnt/s",
+    "mkdir mnt/s; ln -s ../../private/$name mnt/s",
+  ])("the status file is not written through a link: %s", async (link) => {
+    await sandbox.shell(EXT4);
+    await call("start");
+    await sandbox.shell(`name=fs_$(uname -n); mkdir private; echo kept >private/$name; ${link}`);
+    await call("monitor", { OCF_CHECK_LEVEL: "20", statusfile_prefix: "s/" });
+    await call("stop", { OCF_CHECK_LEVEL: "20", statusfile_prefix: "s/" });
+    expect((await sandbox.shell("cat private/*")).trim()).toBe("kept");
+  });
+
   test("a start that was granted another disk changes nothing, not even by fsck", async () => {
     await sandbox.shell(`${EXT4}; debugfs -w -R "ssv state 0" disk`);
     const before = await checksum();

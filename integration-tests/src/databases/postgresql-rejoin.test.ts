@@ -84,6 +84,13 @@ describe.runIf(HAS_MACHINES)("a former primary", () => {
     await expectToFollow();
   });
 
+  test("gets a copy in a directory that only root can write", async () => {
+    const restore = "trap 'chown postgres $main/..' EXIT";
+    await must(`${FAIL_OVER}; ${restore}; chown root $main/..; chmod 755 $main/..; rejoin`);
+    expect(await keptCopies()).toBe(1);
+    await expectToFollow();
+  });
+
   test("keeps its data after a switchover", async () => {
     await expectEnd(`ctl 5432 stop; ${PROMOTE}; rejoin`, 0, "it can follow the primary");
     await expectToFollow();

@@ -1,8 +1,4 @@
 /** The built-in replication check, against a real primary and replica of each database. */
-import { writeFileSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { judgeCopies } from "@quorate/health";
 import { readCopies } from "@quorate/machine";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -38,11 +34,7 @@ describe.runIf(HAS_MACHINES)("the replication check", () => {
     const database = { ...server, ...CASES[server.name] };
     const sandbox = await startServerSandbox(database.functions);
     onTestFinished(() => sandbox.remove());
-    // The check reads the file of Redis itself, outside the sandbox
-    const folder = await mkdtemp(join(tmpdir(), "quorate-redis-"));
-    onTestFinished(() => rm(folder, { recursive: true }));
-    const config = join(folder, "redis.conf");
-    writeFileSync(config, 'requirepass "se cret"\n');
+    const config = "/etc/redis/cluster.conf";
     const read = async (agent: string, node: string) => {
       const copy = { primitive: "db", agent, parameters: { config, ...database.parameters(node) } };
       const { db: reading } = await readCopies(sandbox.runProgram, [copy]);

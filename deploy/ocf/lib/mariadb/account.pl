@@ -1,7 +1,7 @@
 # Accesses the files of the server's account with only its rights, so that no link in its directories
 # can direct root elsewhere. See deploy/ocf/README.md, "What the agents trust". Licence: Apache-2.0.
 use strict;
-use Fcntl qw(O_CREAT O_EXCL O_NOCTTY O_NONBLOCK O_RDONLY O_WRONLY);
+use Fcntl qw(O_CREAT O_EXCL O_NOCTTY O_NOFOLLOW O_NONBLOCK O_RDONLY O_WRONLY);
 
 my $LOOKUP_MS = 5_000;
 my $TEXT_BYTES_MAX = 1 << 20;
@@ -32,14 +32,18 @@ sub open_owned {
     my ($path) = @_;
     return undef if !-f $path;
     my $file;
-    as_owner(sub { sysopen($file, $path, O_RDONLY | O_NONBLOCK | O_NOCTTY) }) or return undef;
-    return -f $file ? $file : undef;
+    my $flags = O_RDONLY | O_NONBLOCK | O_NOCTTY;
+    my $is_open = eval { as_owner(sub { sysopen($file, $path, $flags) }) };
+    # Release 0.7.0 gave the agent's own files to the owner of the data directory, who may be root
+    $is_open ||= $path =~ m{/quorate-[\w.]+\z} && sysopen($file, $path, $flags | O_NOFOLLOW)
+        && (stat $file)[3] == 1;
+    return $is_open && -f $file ? $file : undef;
 }
 
 # Returns '' for a file that cannot be read.
 sub owned_text {
     my ($path) = @_;
-    my $file = eval { open_owned($path) } // return '';
+    my $file = open_owned($path) // return '';
     read($file, my $text, $TEXT_BYTES_MAX) or return '';
     return $text;
 }

@@ -1,6 +1,8 @@
 # Queries MariaDB. Statements and passwords never appear on a command line. Licence: Apache-2.0.
 use strict;
 
+our $OUTPUT_MAX;
+my $ANSWER_BYTES_MAX = 16 << 20;
 my $PEER_CONNECT_S = 2;
 my $PEER_MS = 5_000;
 # The part of an action's timeout that a query leaves for handling its failure
@@ -37,6 +39,7 @@ sub query_xml {
     my $left_ms = left_ms() - least($RESERVE_MS, left_ms() / 2);
     my @flags = (@CLIENT_FLAGS, '--xml', $options{host} ? "--connect-timeout=$PEER_CONNECT_S" : ());
     local $ENV{MYSQL_PWD} = parameter(($options{account} // 'replication') . '_passwd');
+    local $OUTPUT_MAX = $ANSWER_BYTES_MAX;
     my ($code, $text) = in_child(least($left_ms, $options{limit_ms} // $left_ms), sub {
         pipe(my $out, my $in) or return 1;
         print $in "set sql_mode = '', max_statement_time = 0; $statements";
@@ -47,6 +50,7 @@ sub query_xml {
     die "MariaDB did not answer in time\n" if !defined $code;
     # The other lines repeat the statement, which may contain the password
     die(($text =~ /^(ERROR .*)/m ? $1 : "the client exited with $code") . "\n") if $code != 0;
+    die "MariaDB's answer is too long\n" if length $text >= $ANSWER_BYTES_MAX;
     return $text;
 }
 

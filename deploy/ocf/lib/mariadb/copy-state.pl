@@ -20,7 +20,11 @@ my $state;
 
 sub copy_state {
     return $state if $state;
-    my $stored = parse_fields(owned_text(data_file('quorate-state')));
+    my $path = data_file('quorate-state');
+    my $text = owned_text($path);
+    # A blank state would replace the file, and forget a relay log that has confirmed commits
+    die "cannot read $path\n" if $text eq '' && -f $path && -s _;
+    my $stored = parse_fields($text);
     my $is_intact = $stored->{seal} && $stored->{seal} eq seal();
     my %blank = (followed => 0, elected => 0, dropped => 0, reported => -1);
     return $state = { %blank, $is_intact ? %$stored : () };

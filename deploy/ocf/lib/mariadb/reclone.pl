@@ -5,6 +5,7 @@ use Fcntl qw(:flock);
 
 our @CLIENT_FLAGS;
 my $ATTEMPTS_MAX = 5;
+my $EACCES = 13;
 my $JOB_S = 48 * 3600;
 my $SYSTEM_SCHEMAS = "'mysql', 'information_schema', 'performance_schema', 'sys'";
 # The tables of the schema mysql that replicated statements change
@@ -45,7 +46,7 @@ sub reclone {
 }
 
 sub is_recloning {
-    my $log = eval { open_owned(data_file('quorate-reclone.log')) } // return 0;
+    my $log = open_owned(data_file('quorate-reclone.log')) // return 0;
     return !flock $log, LOCK_SH | LOCK_NB;
 }
 
@@ -59,9 +60,12 @@ sub stop_recloning {
 sub is_reclone_job {
     my ($pid) = @_;
     my ($user) = file_text("/proc/$pid/status") =~ /^Uid:\s+(\d+)/m or return 0;
-    my $log = file_id(data_file('quorate-reclone.log'));
-    return $user == $< && $log ne '' && file_id("/proc/$pid/fd/2") eq $log
-        && file_text("/proc/$pid/comm") eq file_text('/proc/self/comm');
+    my ($its_program, $own_program) = map { file_text("/proc/$_/cmdline") =~ s/\0.*//sr } $pid, $$;
+    return 0 if $user != $< || $its_program ne $own_program
+        || file_text("/proc/$pid/comm") ne file_text('/proc/self/comm');
+    # Without CAP_SYS_PTRACE, its descriptors cannot be examined
+    return $! == $EACCES if !stat "/proc/$pid/fd/2";
+    return file_id("/proc/$pid/fd/2") eq file_id(data_file('quorate-reclone.log'));
 }
 
 sub is_half_loaded {

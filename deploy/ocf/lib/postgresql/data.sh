@@ -26,7 +26,9 @@ needs_backup_end() {
 
 # The power may have failed between the two renames that replace the data.
 finish_replacement() {
-  if [[ ! -e $data && -e $data.new/standby.signal ]]; then beside "$data" mv -T "$data.new" "$data"; fi
+  if [[ ! -e $data && -e $data.new/standby.signal ]]; then
+    beside_data mv -T "$data_name.new" "$data_name"
+  fi
 }
 
 # Turns the history file of timeline $1 into its branches, oldest first, with spaces around each.

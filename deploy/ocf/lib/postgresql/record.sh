@@ -117,6 +117,7 @@ record_primary() {
 
 describe_primary() {
   local before="${record[generation]} ${record[acks]} ${record[standbys]}"
+  is_number "$position" || return
   if [[ ${record[primary]} != "$node" || ${record[system]} != "$system" ||
     ${record[branch]:-$branch} != "$branch" ]]; then
     next_generation

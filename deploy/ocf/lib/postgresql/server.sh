@@ -6,6 +6,7 @@ bindir=${OCF_RESKEY_bindir:-/usr/bin}
 pgdata=${OCF_RESKEY_pgdata:-/var/lib/pgsql/data}
 start_opts=${OCF_RESKEY_start_opts:-}
 data=$(realpath -m "${OCF_RESKEY_datadir:-$pgdata}")
+data_name=./${data##*/}
 endpoint=(-d postgres -h "${OCF_RESKEY_pghost:-/var/run/postgresql}"
   -p "${OCF_RESKEY_pgport:-5432}")
 timeout_s=$((${OCF_RESKEY_CRM_meta_timeout:-60000} / 1000))
@@ -13,6 +14,11 @@ timeout_s=$((${OCF_RESKEY_CRM_meta_timeout:-60000} / 1000))
 lock=/run/postgresql-rejoin${data//\//-}.lock
 ARCHIVE_S=10
 cd /
+
+# Anyone who can read a lock's file can hold the lock.
+create_locks() {
+  [[ -e $lock && -e $lock.hold ]] || (umask 077 && : >>"$lock" 2>>"$lock.hold")
+}
 
 # With another search_path, the superuser might call a function that an application has defined.
 ask_local() {
@@ -42,7 +48,7 @@ find_postmaster() {
   local name
   postmaster=$(read_owned "$data/postmaster.pid" 2>/dev/null)
   postmaster=${postmaster%%$'\n'*}
-  is_number "$postmaster" && read -r name 2>/dev/null <"/proc/$postmaster/comm" &&
+  is_number "$postmaster" && IFS= read -r name 2>/dev/null <"/proc/$postmaster/comm" &&
     [[ $name == postgres || $name == postmaster ]] || return
   # Without CAP_SYS_PTRACE, only the owner can read the link
   [[ /proc/$postmaster/cwd -ef $data ]] || as_owner test "/proc/$postmaster/cwd" -ef "$data"
@@ -107,7 +113,7 @@ is_archiver_stuck() {
     archive_changed=$changed archive_check_s=$((SECONDS + ARCHIVE_S))
     return 1
   fi
-  [[ $(control 'Database cluster state') == 'shut down' ]] || return
+  [[ $(limit_s=$READ_S control 'Database cluster state') == 'shut down' ]] || return
   for name in $(list_processes); do ! grep -qs walsender "/proc/$name/cmdline" || return; done
 }
 

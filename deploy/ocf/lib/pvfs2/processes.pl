@@ -43,6 +43,7 @@ sub is_alive {
 }
 
 sub recorded_pid {
+    return '' if !-f $OWN->{pidfile};
     open(my $file, '<', $OWN->{pidfile}) or return '';
     sysread($file, my $text, 32) or return '';
     return $text =~ /^\s*([1-9]\d*)\s*\z/a ? $1 : '';
@@ -52,7 +53,15 @@ sub servers_among {
     my ($recorded, @pids) = @_;
     my @processes = grep { is_in_our_network($_) } map { process_status($_) // () } @pids;
     read_memory('cmdline', @processes);
-    return map { server_process($_, $recorded) } @processes;
+    @processes = grep { defined $_->{cmdline} || may_be_server($_, $recorded) } @processes;
+    return grep { may_be_server($_, $recorded) } map { server_process($_, $recorded) } @processes;
+}
+
+# Any user can give a process the server's name and arguments, and so make a stop fail.
+sub may_be_server {
+    my ($process, $recorded) = @_;
+    my ($user) = proc_text("$process->{task}/status") =~ /^Uid:\s+(\d+)/m;
+    return ($user // $<) == $< || $process->{pid} eq $recorded || has_our_port($process);
 }
 
 # Judges a process whose arguments or environment cannot be read. Its name and sockets still can.

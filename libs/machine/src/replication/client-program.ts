@@ -26,6 +26,16 @@ export function unanswered(program: string, result: RunResult): CopyReading {
   return { kind: "failed", cause: `${program} ${outcome}` };
 }
 
+/**
+ * Returns the command line that runs a program as a service's account. Only the user changes: `su`
+ * and `runuser` would log a PAM session for every check.
+ */
+export function asUser(user: string, program: string, args: readonly string[]): [string, string[]] {
+  return process.getuid?.() === 0
+    ? ["chroot", [`--userspec=${user}`, "/", program, ...args]]
+    : [program, [...args]];
+}
+
 /** Parses lines or words of the form `name:value`. */
 export function fieldsOf(items: readonly string[]): Parameters {
   return Object.fromEntries(

@@ -6,7 +6,6 @@ import {
   NO_LINK,
   type Parameters,
   existingOr,
-  fieldsOf,
   isNumber,
   unanswered,
 } from "./client-program.ts";
@@ -16,6 +15,9 @@ const QUERIES = {
   mariadb: "show slave status; select @@read_only, @@gtid_current_pos",
   mysql: "show slave status; show master status; select @@read_only, @@server_id",
 };
+/** In the other formats, an error that quotes an application's statement could pass for fields. */
+const CLIENT_FLAGS = ["--xml", "--local-infile=0"];
+const FIELD = /<field name="([@\w]+)">([^<]*)<\/field>/g;
 const ACCESS_DENIED = /^ERROR (?:1045|1227|1698) /m;
 const UNKNOWN_STATEMENT = /^ERROR (?:1064|1193) /m;
 const LOG_BYTES_MAX = 2n ** 64n;
@@ -34,12 +36,14 @@ export async function readMariadb(
   // A password in an option file would override the one in the environment
   const login = ["--no-defaults", `--socket=${socket}`, `--user=${user}`];
   const env = { ...CLIENT_ENV, MYSQL_PWD: parameters["replication_passwd"] ?? "" };
-  const result = await call(client, [...login, "--vertical", "-e", QUERIES[agent]], { env });
+  const result = await call(client, [...login, ...CLIENT_FLAGS, "-e", QUERIES[agent]], { env });
   if (ACCESS_DENIED.test(result.stderr))
     return { kind: "unchecked", cause: "the server denies access to replication_user" };
   if (UNKNOWN_STATEMENT.test(result.stderr))
     return { kind: "unchecked", cause: "the server does not know MariaDB's statements" };
-  const fields = fieldsOf(result.stdout.split("\n"));
+  const fields = Object.fromEntries(
+    [...result.stdout.matchAll(FIELD)].map(([, name, value]) => [name!, value!]),
+  );
   const readOnly = fields["@@read_only"];
   if (result.code !== 0 || readOnly === undefined) return unanswered(client, result);
   // Both agents make every server read-only, except the primary

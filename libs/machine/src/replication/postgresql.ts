@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import type { CopyReading } from "@quorate/health";
 import type { Inspector } from "../read-only-command-runner.ts";
-import { CLIENT_ENV, NO_LINK, type Parameters, unanswered } from "./client-program.ts";
+import { CLIENT_ENV, NO_LINK, type Parameters, asUser, unanswered } from "./client-program.ts";
 
 /** Prints the role, then the timeline and the position, unless a standby does not stream. */
 const QUERY = `select case when pg_is_in_recovery()
@@ -30,10 +30,7 @@ export async function readPostgresql(
     PGOPTIONS: "-c search_path=pg_catalog",
   };
   const args = ["-XqAtw", "-c", QUERY];
-  // Only the user changes. `su` and `runuser` would log a PAM session for every check
-  const result = await (process.getuid?.() === 0
-    ? call("chroot", [`--userspec=${user}`, "/", psql, ...args], { env })
-    : call(psql, args, { env }));
+  const result = await call(...asUser(user, psql, args), { env });
   if (REFUSED.test(result.stderr))
     return { kind: "unchecked", cause: `PostgreSQL refuses ${user} without a password` };
   if (/(?:function|relation) "?pg_\w+\S* does not exist/.test(result.stderr))

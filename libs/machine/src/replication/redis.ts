@@ -1,17 +1,19 @@
 /** Reads the role and the offset of a local Redis, with the socket and password of its agent. */
 import { join } from "node:path";
 import type { CopyReading } from "@quorate/health";
-import { type Inspector, fileText } from "../read-only-command-runner.ts";
+import type { Inspector } from "../read-only-command-runner.ts";
 import {
   CLIENT_ENV,
   NO_LINK,
   type Parameters,
+  asUser,
   existingOr,
   fieldsOf,
   isNumber,
   unanswered,
 } from "./client-program.ts";
 
+const CONFIG_BYTES_MAX = 1_048_576;
 const PASSWORD = /^[ \t]*requirepass[ \t]+(["']?)(.*?)\1[ \t]*$/gm;
 
 export async function readRedis({ call }: Inspector, parameters: Parameters): Promise<CopyReading> {
@@ -19,7 +21,18 @@ export async function readRedis({ call }: Inspector, parameters: Parameters): Pr
   const socket = join(rundir || "/var/run/redis", name || "redis.sock");
   const config =
     parameters["config"] || (await existingOr("/etc/redis.conf", "/etc/redis/redis.conf"));
-  const password = [...((await fileText(config)) ?? "").matchAll(PASSWORD)].at(-1)?.[2];
+  // The account may own the file, and make it a link
+  const reader = asUser(parameters["user"] || "redis", "head", [
+    "-c",
+    `${CONFIG_BYTES_MAX}`,
+    "--",
+    config,
+  ]);
+  const { stdout: text } = await call(...reader, {
+    env: CLIENT_ENV,
+    outputLimit: CONFIG_BYTES_MAX,
+  });
+  const password = [...text.matchAll(PASSWORD)].at(-1)?.[2];
   const env = { ...CLIENT_ENV, ...(password && { REDISCLI_AUTH: password }) };
   const args = ["-s", socket, "info", "replication"];
   const result = await call(client || "/usr/bin/redis-cli", args, { env });

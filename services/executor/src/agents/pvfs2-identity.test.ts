@@ -155,6 +155,20 @@ test.each(["SERVER", "env -u PWD SERVER"])(
   },
 );
 
+test.runIf(process.getuid?.() === 0)(
+  "another user's imitation of the server is ignored",
+  async () => {
+    const imitation = `open my $name, ">", "/proc/self/comm"; syswrite $name, "pvfs2-server";
+    syswrite STDOUT, "ready"; sleep 60`;
+    const args = ["-e", imitation, "--", "-a", "s1", join(dir, "fs.conf")];
+    const other = spawn("perl", args, { uid: 65_534, cwd: "/" });
+    onTestFinished(() => void other.kill());
+    await once(other.stdout, "data");
+    expect(await acts(1, "status stop")).toBe("7 0");
+    expect(other.signalCode).toBeNull();
+  },
+);
+
 test("a server of PVFS2 2.6 is recognised by its own file", async () => {
   writeFileSync(join(dir, "fs.conf"), "");
   for (const at of [1, 2]) {

@@ -40,9 +40,13 @@ export class DaemonFinder {
     return processes.filter(({ pid }) => pid === wanted);
   }
 
-  /** Returns 0 unless the file begins with a number. */
+  /**
+   * Returns 0 unless the file begins with a number. The daemon's account may own the file, and make
+   * it a link to a device on which opening acts, such as a watchdog.
+   */
   async #readPid(file: string): Promise<number> {
-    const text = await this.#query("head", "-c", "32", "--", file);
+    const flags = ["iflag=nofollow,nonblock", "bs=32", "count=1", "status=none"];
+    const text = await this.#query("dd", `if=${file}`, ...flags);
     return Number(/^\s*(\d{1,7})(?:\s|$)/.exec(text ?? "")?.[1] ?? 0);
   }
 
