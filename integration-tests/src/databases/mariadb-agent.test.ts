@@ -100,6 +100,8 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ["sql 1 'set global max_connections = 10'; fill 1"],
     ["interval=10000 role=Promoted agent 1 monitor || echo $?", "8"],
     ["agent 1 monitor || echo $?", "1"],
+    ["sql 2 'set global max_connections = 10'; fill 2; monitor 2"],
+    ["crash 1; monitor 2 || echo $?", "1"],
   ],
   "an asynchronous site promotes its last server": [
     ["create_site 0; record mode", "async"],

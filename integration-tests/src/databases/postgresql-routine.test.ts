@@ -37,9 +37,17 @@ describe.runIf(HAS_MACHINES)("the PostgreSQL agent", { timeout: 300_000 }, () =>
     expect(await must(`stop 2; start 2; sql 7002 "${limits}"`)).toBe("60 32");
   });
 
+  test("keeps the limit that prepared transactions still need", async () => {
+    await prepare();
+    await must(`append max_prepared_transactions=2; replicate
+      sql 7001 "begin; insert into t values ('a'); prepare transaction 'x'"
+      append max_prepared_transactions=0; stop 1 2 3; start 1 2 3`);
+    expect(await must("elect; sql 7001 'select gid from pg_prepared_xacts'")).toBe("n1:\nx");
+  });
+
   test("tells the role of a server that has no free connection", async () => {
     await prepare();
-    await must(`append max_connections=5; replicate; append max_connections=5; stop 2; start 2
+    await must(`append max_connections=5; replicate; stop 2; start 2; connect 1 2
       for n in 1 2; do
         while sql 700$n select &>/dev/null; do
           sql 700$n 'select pg_sleep(600)' &>/dev/null & sleep 0.2
@@ -47,6 +55,9 @@ describe.runIf(HAS_MACHINES)("the PostgreSQL agent", { timeout: 300_000 }, () =>
       done`);
     const codes = "for n in 1 2; do agent $n monitor interval=1000 && echo 0 || echo $?; done";
     expect(await must(codes)).toBe("8\n0");
+    // The record lacks this standby, and the election needs a session
+    const added = `echo "synchronous_standby_names='ANY 1 (n2, n3, n4)'" >>$(dir 7001)/postgresql.conf`;
+    expect(await must(`${added}; rm /tmp/n2/.s.PGSQL.7000; ${codes}`)).toBe("1\n1");
   });
 
   test("records that one role's commits do not wait", async () => {

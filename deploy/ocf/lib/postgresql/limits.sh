@@ -17,6 +17,12 @@ raised_limits() {
 
 # Restarts a new primary that runs with raised limits. It has no clients yet.
 apply_lowered_limits() {
+  local options
   [[ $(read_owned "$data/postmaster.opts") == *"$RAISED"* ]] || return 0
-  timeout_s=$((timeout_s / 2)) stop_server && launch && await "$timeout_s" is_primary
+  timeout_s=$((timeout_s / 2)) stop_server || return
+  if ! launch; then
+    echo "PostgreSQL does not start with its lowered limits, and keeps the previous ones" >&2
+    options=$(raised_limits) && launch "$options" || return
+  fi
+  await "$timeout_s" is_primary
 }

@@ -92,6 +92,16 @@ take_rule() {
   if ((acks > 0)) && [[ $is_durable == t ]]; then record[mode]=sync; fi
 }
 
+# True if the record covers every standby that may acknowledge a commit. Needs no session.
+is_rule_recorded() {
+  local setting
+  read_record && read_instances && setting=$(configured synchronous_standby_names) &&
+    parse_standby_names "$setting" || return
+  if contains "$names" +; then names+=" $running"; fi
+  [[ ${record[primary]} == "$node" && ${record[acks]} == "$acks" &&
+    -z $(without "$names" "+ $node ${record[standbys]//,/ }") ]]
+}
+
 # A generation must be new to the data too, in case the record was deleted.
 next_generation() {
   local tag=${branch##*@}

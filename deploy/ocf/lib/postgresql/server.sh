@@ -68,7 +68,7 @@ is_recovering() {
 # number of its processes counts too.
 is_full() {
   local said limit
-  said=$(ask_local -c select 2>&1)
+  said=$(ask_local -c select 2>&1) && return # a session has just ended
   (($? == 2)) && as_owner "$bindir/pg_isready" -q -t "$timeout_s" "${endpoint[@]}" || return
   [[ $said != *'too many clients'* && $said != *'connection slots are reserved'* ]] || return 0
   limit=$(configured max_connections) && is_number "$limit" && (($(list_processes | wc -l) > limit))
@@ -115,6 +115,7 @@ is_archiver_stuck() {
   fi
   [[ $(limit_s=$READ_S control 'Database cluster state') == 'shut down' ]] || return
   for name in $(list_processes); do ! grep -qs walsender "/proc/$name/cmdline" || return; done
+  echo "The archive has made no progress for $ARCHIVE_S s, and now lacks WAL. Take a base backup" >&2
 }
 
 has_shut_down() {
