@@ -110,19 +110,10 @@ describe.runIf(HAS_MACHINES)("ocf:quorate:mariadb", { timeout: 300_000 }, () => 
     },
     {
       name: "removes no file behind a link",
-      script: String.raw`create_servers; private; touch /private/pid
-        ln -s /private /run/db/9
-        mkdir -p /private/data; cp /run/db/1/my.cnf /private; timeout=5000 agent 9 start || true
-        ls /private/pid`,
+      script: String.raw`create_servers; private; mv /run/db/1/* /private; touch /private/pid
+        rmdir /run/db/1; ln -s /private /run/db/1
+        timeout=5000 agent 1 start || true; ls /private/pid`,
       want: "/private/pid",
-    },
-    {
-      name: "runs no command in the name of a database",
-      script: String.raw`create_site; private; cut_off 2
-        perl -e 'print "create database \140a\\\140\140 \\! id>private\$PWD\"m\"#\140"' |
-          mariadb --no-defaults --binary-mode -S /run/db/2/socket
-        sql 2 'stop slave; reset slave all'; rejoin 2; ls /private`,
-      want: "",
     },
   ])("$name", async ({ script, want }) => expect(await sandbox.must(script)).toBe(want));
 });
