@@ -110,9 +110,9 @@ is_archiver_stuck() {
   archive_check_s=$((SECONDS + 1))
   changed=$(stat -c %y "$data/pg_wal/archive_status")
   if [[ $changed != "$archive_changed" ]]; then
-    archive_changed=$changed archive_check_s=$((SECONDS + ARCHIVE_S))
-    return 1
+    archive_changed=$changed archive_changed_s=$SECONDS
   fi
+  ((SECONDS >= archive_changed_s + ARCHIVE_S)) || return
   [[ $(limit_s=$READ_S control 'Database cluster state') == 'shut down' ]] || return
   for name in $(list_processes); do ! grep -qs walsender "/proc/$name/cmdline" || return; done
   echo "The archive has made no progress for $ARCHIVE_S s, and now lacks WAL. Take a base backup" >&2
@@ -129,7 +129,7 @@ has_no_processes() {
 # A failed stop gets the node fenced, so a server that does not shut down in time is killed. The
 # next start replays the WAL, as after a power cut.
 stop_server() {
-  local signal archive_changed='' archive_check_s=$SECONDS
+  local signal archive_changed='' archive_changed_s=$SECONDS archive_check_s=$SECONDS
   if find_postmaster; then
     kill -INT "$postmaster"
     await $((timeout_s * 2 / 3)) has_shut_down
