@@ -1,4 +1,6 @@
-/** Tests what the file system agents report about a disk, and that they mount only a granted one. */
+/**
+ * Tests what the file system agents report about a disk, and that they mount only a granted one.
+ */
 import { join } from "node:path";
 import { installation } from "@quorate/fixtures/installation";
 import { DISK_REPORT_VARIABLE, OCF_EXIT, diskReportIn } from "@quorate/ocf";
@@ -24,6 +26,7 @@ async function call(action: string, parameters: Record<string, string> = {}, isA
     ...Object.fromEntries(
       Object.entries(all).map(([name, value]) => [`OCF_RESKEY_${name}`, value]),
     ),
+    OCF_CHECK_LEVEL: parameters["OCF_CHECK_LEVEL"] ?? "0",
     ...(isAsked && { [DISK_REPORT_VARIABLE]: "1" }),
   });
   return { code, disk: diskReportIn(stdout) };
@@ -71,14 +74,15 @@ describe.runIf(canCompareAgents)("the identity of a disk", () => {
   });
 
   test.each([
-    "ln -s ../private mnt/s; chown -h nobody mnt/s",
-    "mkdir mnt/s; ln -s ../../private/$name mnt/s",
-  ])("the status file is not written through a link: %s", async (link) => {
+    ["directory", "ln -s ../private mnt/s; chown -h nobody mnt/s", 1],
+    ["file", "mkdir mnt/s; ln -s ../../private/$name mnt/s", 0],
+  ])("the status file is not written through a linked %s", async (_, link, code) => {
     await sandbox.shell(EXT4);
     await call("start");
     await sandbox.shell(`name=fs_$(uname -n); mkdir private; echo kept >private/$name; ${link}`);
-    await call("monitor", { OCF_CHECK_LEVEL: "20", statusfile_prefix: "s/" });
-    await call("stop", { OCF_CHECK_LEVEL: "20", statusfile_prefix: "s/" });
+    const deep = { OCF_CHECK_LEVEL: "20", statusfile_prefix: "s/" };
+    expect(await call("monitor", deep)).toMatchObject({ code });
+    expect(await call("stop", deep)).toMatchObject({ code: 0 });
     expect((await sandbox.shell("cat private/*")).trim()).toBe("kept");
   });
 

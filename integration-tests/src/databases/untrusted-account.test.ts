@@ -66,6 +66,12 @@ describe.runIf(HAS_MACHINES)("ocf:quorate:postgresql", { timeout: 300_000 }, () 
       want: "alive",
     },
     {
+      name: "finds and stops the server although system_user is mistyped",
+      script: String.raw`prepare ''; start 2; export OCF_RESKEY_system_user=postgers
+        agent 2 monitor && echo running; agent 2 stop; agent 2 monitor || echo $?`,
+      want: "running\n7",
+    },
+    {
       name: "stops although the pid file is a pipe",
       script: "prepare ''; owner mkfifo $data/postmaster.pid; agent 1 stop; echo stopped",
       want: "stopped",
@@ -101,6 +107,12 @@ describe.runIf(HAS_MACHINES)("ocf:quorate:mariadb", { timeout: 300_000 }, () => 
         echo $! | owner tee $data/quorate-reclone.log >/dev/null
         exec 9<$data/quorate-reclone.log; flock 9; agent 1 stop; is_alive $!; kill $!`,
       want: "alive",
+    },
+    {
+      name: "stops the server although user is mistyped",
+      script: String.raw`create_servers; start 1; export OCF_RESKEY_user=mysqll
+        agent 1 stop; agent 1 monitor || echo $?`,
+      want: "7",
     },
     {
       name: "stops although its files are pipes",

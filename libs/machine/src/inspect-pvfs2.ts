@@ -27,8 +27,8 @@ export async function pvfs2Facts(
 }
 
 /**
- * Returns the faults that a change of the CIB adds, except a double mount, for which every change is
- * checked anyway. With `run` null, no file is read.
+ * Returns the faults that a change of the CIB adds, except a double mount, for which every change
+ * is checked anyway. With `run` null, no file is read.
  */
 export async function addedPvfs2Faults(
   run: Run | null,

@@ -7,7 +7,9 @@
 /** A report, parsed. */
 export interface DiskUse {
   readonly uuid: string;
-  /** The identity of the LUN. Absent if the device has none, or is not a whole LUN or a partition. */
+  /**
+   * The identity of the LUN. Absent if the device has none, or is not a whole LUN or a partition.
+   */
   readonly wwid?: string;
   /** The btrfs subvolume. */
   readonly subvolume?: string;

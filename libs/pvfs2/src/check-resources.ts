@@ -204,7 +204,9 @@ class ServerCheck {
     }
   }
 
-  /** Checks that one of the `needed` resources always runs on the daemon's node, and starts first. */
+  /**
+   * Checks that one of the `needed` resources always runs on the daemon's node, and starts first.
+   */
   #moves(
     daemon: ClusterPart,
     needed: readonly ClusterPart[],

@@ -1,5 +1,6 @@
-# Accesses the files of the server's account with only its rights, so that no link in its directories
-# can direct root elsewhere. See deploy/ocf/README.md, "What the agents trust". Licence: Apache-2.0.
+# Accesses the files of the server's account with only its rights, so that no link in its
+# directories can direct root elsewhere. See deploy/ocf/README.md, "What the agents trust".
+# Licence: Apache-2.0.
 use strict;
 use Fcntl qw(O_CREAT O_EXCL O_NOCTTY O_NOFOLLOW O_NONBLOCK O_RDONLY O_WRONLY);
 
@@ -21,9 +22,10 @@ sub as_owner {
 
 # Another process asks, because a directory service may hang.
 sub look_up_account {
-    my ($code, $text) = run_program(least($LOOKUP_MS, left_ms() / 4), 'id', '--', parameter('user'));
+    my $limit_ms = least($LOOKUP_MS, left_ms() / 4);
+    my (undef, $text) = run_program($limit_ms, 'id', '--', parameter('user'));
     my ($user, $group, $others) = $text =~ /^uid=(\d+)\S* gid=(\d+).*? \S+=(\d.*)$/m
-        or die 'there is no user ' . parameter('user') . "\n";
+        or die 'the user ' . parameter('user') . " cannot be found: check the parameter user\n";
     return { user => $user, groups => join ' ', $group, $group, $others =~ /(?:^|,)(\d+)/g };
 }
 
@@ -36,7 +38,7 @@ sub open_owned {
     my $is_open = eval { as_owner(sub { sysopen($file, $path, $flags) }) };
     # Release 0.7.0 gave the agent's own files to the owner of the data directory, who may be root
     $is_open ||= $path =~ m{/quorate-[\w.]+\z} && sysopen($file, $path, $flags | O_NOFOLLOW)
-        && (stat $file)[3] == 1;
+        && (stat $file)[3] == 1 && (stat _)[4] == 0;
     return $is_open && -f $file ? $file : undef;
 }
 

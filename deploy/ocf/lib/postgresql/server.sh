@@ -64,11 +64,11 @@ is_recovering() {
   (($? == 1))
 }
 
-# True if the server refuses a session because all are in use. Its message may be translated, so the
-# number of its processes counts too.
+# Call after a failed query. True if all sessions are in use, or one has just become free. The
+# server's message may be translated, so the number of its processes counts too.
 is_full() {
   local said limit
-  said=$(ask_local -c select 2>&1) && return # a session has just ended
+  said=$(ask_local -c select 2>&1) && return
   (($? == 2)) && as_owner "$bindir/pg_isready" -q -t "$timeout_s" "${endpoint[@]}" || return
   [[ $said != *'too many clients'* && $said != *'connection slots are reserved'* ]] || return 0
   limit=$(configured max_connections) && is_number "$limit" && (($(list_processes | wc -l) > limit))
@@ -115,7 +115,7 @@ is_archiver_stuck() {
   ((SECONDS >= archive_changed_s + ARCHIVE_S)) || return
   [[ $(limit_s=$READ_S control 'Database cluster state') == 'shut down' ]] || return
   for name in $(list_processes); do ! grep -qs walsender "/proc/$name/cmdline" || return; done
-  echo "The archive has made no progress for $ARCHIVE_S s, and now lacks WAL. Take a base backup" >&2
+  echo "No WAL was archived for $ARCHIVE_S s. The archive may have a gap: take a base backup" >&2
 }
 
 has_shut_down() {

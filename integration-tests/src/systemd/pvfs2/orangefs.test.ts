@@ -1,6 +1,6 @@
 /**
- * Runs real OrangeFS in the cluster of docs/recipes/pvfs2.md. Three clients write during each fault,
- * and a new client then reads every acknowledged file. All cases share one cluster, which is
+ * Runs real OrangeFS in the cluster of docs/recipes/pvfs2.md. Three clients write during each
+ * fault, and a new client then reads every acknowledged file. All cases share one cluster, which is
  * repaired before each. PVFS2_PREFIX names an installation for Berkeley DB, with pvfs2fuse.
  */
 import { readFileSync, writeFileSync } from "node:fs";
@@ -499,7 +499,9 @@ async function whileWriting(
     .toEqual([]);
 }
 
-/** Updates resources under writers, runs `check` with the commands' output, and updates them back. */
+/**
+ * Updates resources under writers, runs `check` with the commands' output, and updates them back.
+ */
 async function whileChanged(
   title: string,
   slips: readonly string[],

@@ -16,7 +16,7 @@ function pairs(kind: string, text: string, rule = ""): string {
   return `<${kind}_attributes id="s${nextId++}">${rule}${inner}</${kind}_attributes>`;
 }
 
-/** Of two equal parameters the first wins, so `parameters` override the defaults. */
+/** `parameters` override the default device and type. */
 function mount(id: string, parameters = "", { meta = "", agent = "quorate:Filesystem" } = {}) {
   const [provider, type] = agent.split(":");
   const given = new Map(

@@ -24,14 +24,14 @@ const WITHOUT_DISK = words(
 const CLUSTER = words("gfs2 ocfs2");
 const NEVER_WRITTEN = words("cramfs erofs iso9660 romfs squashfs");
 /**
- * A read-only mount replays the journal. Even with `noload`, ext3 and ext4 delete the files that were
- * open at the last unmount. Only XFS with `norecovery` writes nothing.
+ * A read-only mount replays the journal. Even with `noload`, ext3 and ext4 delete the files that
+ * were open at the last unmount. Only XFS with `norecovery` writes nothing.
  */
 const JOURNALLED = words("ext3 ext4 ext4dev jfs reiser4 reiserfs xfs");
 /** Lustre has a disk only on its servers. */
 const ALWAYS_WRITTEN = words("btrfs f2fs lustre nilfs2");
 const WITHOUT_JOURNAL = words("exfat ext2 fat msdos udf vfat");
-/** Of the types without a journal, the agents check all others before the mount by default. */
+/** The types without a journal on which the agents run no fsck by default. */
 const UNCHECKED = words("fat vfat");
 
 /** Returns null if the mount has no disk of its own. */

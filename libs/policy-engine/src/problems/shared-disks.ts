@@ -1,4 +1,6 @@
-/** Finds the file systems that two resources have mounted, although nothing declares them copies. */
+/**
+ * Finds the file systems that two resources have mounted, although nothing declares them copies.
+ */
 import { configurationOf } from "@quorate/cib";
 import { type Finding, distinct, finding, groupBy } from "@quorate/health";
 import { uuidOf } from "@quorate/ocf";

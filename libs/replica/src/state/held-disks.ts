@@ -1,4 +1,7 @@
-/** The file systems that the holders of the ledger may have mounted. Source: docs/internals/disks.md. */
+/**
+ * The file systems that the holders of the ledger may have mounted. Source:
+ * docs/internals/disks.md.
+ */
 import type { ResourceId } from "@quorate/core";
 import { type OperationResult, grantedDisk, isFailure } from "@quorate/executor";
 import { uuidOf } from "@quorate/ocf";

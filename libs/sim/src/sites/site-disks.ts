@@ -1,7 +1,7 @@
 /**
  * The disks of a site, and the part of the agent `Filesystem` that identifies them. A device leads
- * to the LUN of the same name until the administrator swaps two. `lun1-copy` has the UUID of `lun1`.
- * A disk whose name begins with `vd` has no WWID. `lun1-alias` is another name of `lun1`.
+ * to the LUN of the same name until the administrator swaps two. `lun1-copy` has the UUID of
+ * `lun1`. A disk whose name begins with `vd` has no WWID. `lun1-alias` is another name of `lun1`.
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Operation, RunOutcome } from "@quorate/executor";

@@ -158,7 +158,9 @@ export class DcInterlock {
     return this.#grants.holders.some(isInterrupted) ? "a migration was interrupted" : null;
   }
 
-  /** Returns the reason for a new decision if a start needs another disk, or may now get its own. */
+  /**
+   * Returns the reason for a new decision if a start needs another disk, or may now get its own.
+   */
   #diskChange(node: NodeName, results: readonly OperationResult[]): string | null {
     const request = results.find(isDiskRequest);
     if (request !== undefined) return `${request.operation.resource} has read its disk on ${node}`;

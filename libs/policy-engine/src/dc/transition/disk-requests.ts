@@ -1,7 +1,7 @@
 /**
  * Remembers the disks that agents have found in place of the granted ones. A start that is held for
- * its disk reads it again after a pause, because the cause may end without any change in the cluster.
- * An instance lasts for one leadership term. Source: docs/internals/disks.md.
+ * its disk reads it again after a pause, because the cause may end without any change in the
+ * cluster. An instance lasts for one leadership term. Source: docs/internals/disks.md.
  */
 import type { MonotonicMs, NodeName, ResourceId } from "@quorate/core";
 import {

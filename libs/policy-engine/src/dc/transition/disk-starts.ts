@@ -24,7 +24,7 @@ export interface DiskContext {
   readonly diskRequests: DiskRequests;
 }
 
-/** What the DC knows about the disk that an operation's `device` names. */
+/** The disk that the DC expects an operation's `device` to lead to. */
 interface Expectation {
   readonly action: OperationAction;
   readonly disk: string | undefined;
