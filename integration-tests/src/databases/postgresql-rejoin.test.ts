@@ -24,6 +24,11 @@ agent() {
   cat /tmp/agent.log
   return $code
 }
+# The cluster has promoted the server on port 7001
+record_promotion() {
+  local fork=$(grep '^[0-9]' $(ls $(dir 7001)/pg_wal/*.history | tail -n 1) | tail -n 1 | cut -f 2)
+  echo "generation=1 primary=n2 base=1@0/0@0 branch=2@$fork@0" >/tmp/cib/cluster.db_SYNC_STATE
+}
 crash() { ctl $1 stop -m immediate; }
 write() { sql $1 "insert into t values ('$2')"; }
 await_row() { until sql $1 "table t" | grep -qx $2; do sleep 0.2; done; }
@@ -61,7 +66,7 @@ describe.runIf(HAS_MACHINES)("a former primary", () => {
   afterAll(() => sandbox?.remove());
 
   test("that crashed is probed and stopped without an error, and starts only after a copy", async () => {
-    await must(FAIL_OVER);
+    await must(`${FAIL_OVER}; record_promotion`);
     await expectEnd("agent stop; agent monitor", 7, "");
     await expectEnd("agent start", 1, "the copy begins");
     await must("rejoin");
@@ -114,7 +119,7 @@ describe.runIf(HAS_MACHINES)("a former primary", () => {
     await must(`${DIVERGE}; crash 7001; : >$(dir 7001)/postgresql.auto.conf; ctl 7001 start`);
     await must(`agent start; agent monitor; ${PROMOTE}`);
     await expectEnd("agent monitor; agent monitor", 1, "has diverged");
-    await expectEnd("agent stop; agent start", 1, "the copy begins");
+    await expectEnd("agent stop; record_promotion; agent start", 1, "the copy begins");
     await must("rejoin");
     await expectToFollow();
   });

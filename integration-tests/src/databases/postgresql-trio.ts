@@ -38,6 +38,8 @@ agent() {
     env OCF_RESKEY_{bindir=$bin,pgdata=$(dir 700$n),pgport=700$n,crm_feature_set=3.16.0} \
     timeout --foreground 20 $program $action &>>/tmp/agent.log)
 }
+stop() { for n; do agent $n stop; rm $cib/n$n.role; done; }
+append() { for n in 1 2 3; do printf '%s\n' "$@" >>$(dir 700$n)/postgresql.conf; done; }
 running() { for n in 1 2 3; do [ ! -e $cib/n$n.role ] || echo $n; done; }
 start() { for n; do agent $n start; echo >$cib/n$n.role; done; }
 monitor() { agent $1 monitor interval=1000 || [ $? = 8 ]; }

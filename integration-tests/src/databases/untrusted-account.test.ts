@@ -68,8 +68,8 @@ describe.runIf(HAS_MACHINES)("ocf:quorate:postgresql", { timeout: 300_000 }, () 
     {
       name: "finds and stops the server although system_user is mistyped",
       script: String.raw`prepare ''; start 2; export OCF_RESKEY_system_user=postgers
-        agent 2 monitor && echo running; agent 2 stop; agent 2 monitor || echo $?`,
-      want: "running\n7",
+        agent 2 monitor || echo $?; agent 2 stop; agent 2 monitor || echo $?`,
+      want: "1\n7",
     },
     {
       name: "stops although the pid file is a pipe",

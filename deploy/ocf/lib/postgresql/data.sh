@@ -11,6 +11,11 @@ control() {
   as_owner "$bindir/pg_controldata" -D "${2:-$data}" | sed -n "s/^$1: *//p"
 }
 
+# field NAME is the same for the output of pg_controldata in `fields`
+field() {
+  sed -n "s/^$1: *//p" <<<"$fields"
+}
+
 was_primary() {
   [[ ! -e $data/backup_label && ! -e $data/standby.signal ]]
 }
@@ -119,4 +124,20 @@ is_intact() {
   local mark
   [[ -e $data/quorate.identity ]] || return 0
   mark=$(read_owned "$data/quorate.identity") && [[ -n $mark && $mark == "$(identity_of "$data")" ]]
+}
+
+# Prints intact, replaced, or stray: it has written WAL on the timeline of another primary.
+data_condition() {
+  if [[ -e $data/quorate.stray ]]; then
+    echo stray
+  elif is_intact; then
+    echo intact
+  else
+    echo replaced
+  fi
+}
+
+# True if this server has written WAL as a primary that the cluster has not accepted.
+has_stray_wal() {
+  [[ -e $data/quorate.stray || -e $data/quorate.forked ]]
 }

@@ -1,20 +1,10 @@
 # The election among the standbys: docs/internals/postgresql-proof.md.
-# A report is "GENERATION RANK BRANCH POSITION IS_WITNESS", or only the generation while the
-# position is unknown. It is made only after the primary of that generation has stopped.
+# A report is the generation and, once the position is known, the result of `describe_copy`. It is
+# made only after the primary of that generation has stopped.
 declare -A reports
 REPORT=$sync_id-position
 # Releases up to 0.6.0 elect with PAF, which exchanges TIMELINE#POSITION
 PAF_REPORT=lsn_location-$sync_id
-
-private_attribute() {
-  "$sync_tools/attrd_updater" --private --name "$@"
-}
-
-# Prints "NODE VALUE" for every node that has the attribute.
-values_of() {
-  private_attribute "$1" --query --all 2>/dev/null |
-    sed -n 's/.* host="\(.*\)" value="\(.*\)"$/\1 \2/p'
-}
 
 has_position() {
   read_server && [[ -n $position ]] && return
@@ -26,27 +16,15 @@ resume_replay() {
   [[ ${replay_wait:-} != RecoveryPause ]] || ask_local -c "select pg_wal_replay_resume()" >/dev/null
 }
 
-# Sets `position`, `rank` and `is_witness`, and publishes them.
+# Sets `position`, `rank` and `own_report`, and publishes them.
 report() {
   if ! await 1 has_position; then
     position=
     private_attribute "$REPORT" --update "${record[generation]}"
     return
   fi
-  rank_copy
-  is_witness=1
-  if [[ ${record[system]:-$system} != "$system" ]]; then
-    rank=$RIVAL is_witness=0
-  elif ! is_intact; then
-    is_witness=0
-  elif [[ ${record[primary]} == "$node" && -z ${record[branch]} ]] && ((rank < BASE)) &&
-    contains "$branches" "${record[base]}"; then
-    rank=$BASE # its own promotion was cut short
-  elif ((rank == RIVAL)) || [[ ${record[primary]} == "$node" && $rank != "$UNTRACKED" &&
-    ($rank == "$BEHIND" || ${record[branch]:-$branch} != "$branch") ]]; then
-    is_witness=0
-  fi
-  private_attribute "$REPORT" --update "${record[generation]} $rank $branch $position $is_witness"
+  describe_copy "$(data_condition)"
+  private_attribute "$REPORT" --update "${record[generation]} $own_report"
   private_attribute "$PAF_REPORT" --update "$timeline#$position"
 }
 
@@ -78,7 +56,7 @@ read_reports() {
 # from_paf TIMELINE POSITION prints a report, and assumes that timeline numbers are unique.
 from_paf() {
   local known own=${branch:-}
-  local timeline=$1 position=$2 branch=$1@0/0@0 branches=' ' rank
+  local timeline=$1 position=$2 branch=$1@0/0@0 branches=' ' rank fork
   for known in "$own" "${record[base]}" "${record[branch]}"; do
     if [[ $known == "$1@"* ]]; then branch=$known; fi
   done
@@ -90,48 +68,19 @@ is_overridden() {
   [[ $score == "$SCORE_MANUAL" && -z $setting && ${record[acks]} != 0 ]] || sync_is_loss_accepted
 }
 
-# True if an agent that keeps no record may have promoted another server.
-is_record_outdated() {
-  local name
-  ((rank != UNTRACKED)) || return 0
-  for name in $(without "${record[standbys]//,/ }" "$running"); do
-    [[ $(score_of "$name" 2>/dev/null) != "$SCORE_PRIMARY" ]] || return 0
+# Reads what the proof needs to know about promotions that are not recorded, and applies it.
+judge_reports() {
+  local name claimants='' members=${members:-} suspects=${record[standbys]//,/ }
+  reports[$node]=$own_report
+  [[ " ${reports[*]/#/:}" == *" :$UNTRACKED "* ]] || suspects=$(without "$suspects" "$running")
+  for name in $suspects; do
+    [[ $(score_of "$name" 2>/dev/null) != "$SCORE_PRIMARY" ]] || claimants+=" $name"
   done
-  return 1
-}
-
-# Sets `obstacle` to the reason why this copy may lack a commit, and `ahead` to the better copies.
-find_obstacle() {
-  local name missing witnesses='' its_rank its_branch its_position is_its_witness
-  if ((is_witness)); then witnesses=$node; fi
-  for name in $(without "$running" "$node"); do
-    [[ ${reports[$name]:-} =~ ^[0-9]\ [0-9]+@[^\ ]+\ [0-9]+\ [01]$ ]] || continue
-    read -r its_rank its_branch its_position is_its_witness <<<"${reports[$name]}"
-    if ((acks > 0 && its_rank == rank)) &&
-      [[ $its_branch != "$branch" && ${its_branch%%@*} == "$timeline" ]]; then
-      obstacle="unknown:$name has another timeline with the number $timeline"
-    fi
-    if is_ahead "$its_rank" "${its_branch%%@*}" "$its_position"; then ahead+=" $name"; fi
-    if ((is_its_witness)); then witnesses+=" $name"; fi
-  done
-  missing=$(missing_witnesses "${record[primary]}" "${record[standbys]//,/ }" "${record[acks]}" \
-    "$witnesses")
-  if is_record_outdated; then
-    read_members || obstacle="unknown:the nodes of the cluster cannot be read"
-    for name in $members; do
-      missing+=" $(missing_witnesses "$name" "${names//+/$members}" "$acks" "$witnesses")"
-    done
+  if ((rank == UNTRACKED)) || [[ -n $claimants ]] && ! read_members; then
+    obstacle="unknown:the nodes of the cluster cannot be read"
+    return
   fi
-  if ((record[acks] > 0 && rank < BASE)) && [[ -z $ahead ]]; then missing+=" ${record[primary]}"; fi
-  missing=$(without "$missing" "")
-  if [[ ${record[system]:-$system} != "$system" ]]; then
-    obstacle="unknown:its data has another system identifier than the last primary's"
-  elif [[ $missing == "$node" ]]; then
-    obstacle="unknown:its data is older than when it was the primary"
-  elif [[ -n $missing$ahead ]]; then
-    missing=$(without "${missing:-$ahead}" "$node")
-    obstacle=missing:${missing// /,}
-  fi
+  find_obstacle
 }
 
 # True if the replay waits for more WAL, or for recovery_min_apply_delay, which a promotion ends.
@@ -158,7 +107,7 @@ stand() {
     is_forced=true
   else
     if [[ $action == notify ]]; then await 3 read_reports; else read_reports; fi
-    find_obstacle
+    judge_reports
   fi
   if [[ -z $obstacle ]] && ! await 2 has_applied; then obstacle=applying; fi
   if $is_forced; then sync_attribute accept-loss --update "${record[generation]}"; fi

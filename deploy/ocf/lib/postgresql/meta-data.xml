@@ -63,6 +63,13 @@ A standby that lags more gets a negative score. 0 means no limit.
       <shortdesc lang="en">Largest lag of a candidate, in bytes</shortdesc>
       <content type="integer" default="0"/>
     </parameter>
+    <parameter name="archive_wait" unique="0">
+      <longdesc lang="en">
+A stop ends the archiver when it has archived no segment for this many seconds.
+      </longdesc>
+      <shortdesc lang="en">Longest wait for the archive, in seconds</shortdesc>
+      <content type="integer" default="10"/>
+    </parameter>
     <parameter name="recovery_template" unique="1">
       <longdesc lang="en">
 Accepted for configurations that were written for pgsqlms.

@@ -38,27 +38,31 @@ ask_primary() {
   with_secrets timeout "${2:-4}" "$bindir/psql" -XqAtw -d "$primary replication=true" -c "$1"
 }
 
-# Prints how the data relates to the primary: follows, diverged, foreign (it has another system
-# identifier), or unknown (no primary answers, or the data cannot be read). The optional
-# arguments are the timeline and the end of the WAL, which the control file may understate.
+# Sets the primary's `system` and `timeline`, and `theirs` to its branches.
+read_primary_lineage() {
+  local answer history=
+  answer=$(ask_primary IDENTIFY_SYSTEM) || return
+  IFS='|' read -r system timeline _ <<<"$answer"
+  is_number "$timeline" || return
+  ((timeline == 1)) || history=$(ask_primary "TIMELINE_HISTORY $timeline") || return
+  theirs=$(lineage "$timeline" <<<"${history#*|}")
+}
+
+# Prints how the data relates to the primary: follows, diverged, gap (the next WAL is gone), foreign
+# (it has another system identifier), or unknown (no primary answers, or the data cannot be read).
+# The optional arguments are the timeline and the end of the WAL, which the control file understates.
 compare_with_primary() (
   # The local facts come first: they might otherwise be newer than the primary's answer
   fields=$(as_owner "$bindir/pg_controldata" -D "$data") || exec echo unknown
   [[ -n ${primary:-} ]] || read_primary || exec echo unknown
-  field() { sed -n "s/^$1: *//p" <<<"$fields"; }
   # The WAL must fit, and so must any later history that the standby has fetched
   read_branch || exec echo unknown
   ours=" "
   for file in "$data"/pg_wal/$HISTORY; do newest=$file; done
   [[ ! -e $newest ]] || ours=$(lineage_of "$newest") || exec echo unknown
 
-  answer=$(ask_primary IDENTIFY_SYSTEM) || exec echo unknown
-  IFS='|' read -r system timeline _ <<<"$answer"
-  is_number "$timeline" || exec echo unknown
+  read_primary_lineage || exec echo unknown
   [[ $system == "$(field 'Database system identifier')" ]] || exec echo foreign
-  history=
-  ((timeline == 1)) || history=$(ask_primary "TIMELINE_HISTORY $timeline") || exec echo unknown
-  theirs=$(lineage "$timeline" <<<"${history#*|}") || exec echo unknown
 
   # True if the primary left timeline $1 before position $2
   is_past_fork() {
@@ -71,10 +75,12 @@ compare_with_primary() (
     replayed=$(lsn_number "$(field 'Minimum recovery ending location')") || exec echo unknown
   # The control file of a crashed primary does not say where its WAL ends
   if has_crashed_as_primary || [[ $theirs != "$ours"* || $theirs != "$branches"* ]] ||
-    [[ -e $data/quorate.gap ]] || is_past_fork "${1:-0}" "${2:-0}" ||
+    has_stray_wal || is_past_fork "${1:-0}" "${2:-0}" ||
     is_past_fork "$(field "Latest checkpoint's TimeLineID")" $((checkpoint + 1)) ||
     is_past_fork "$(field "Min recovery ending loc's timeline")" "$replayed"; then
     echo diverged
+  elif [[ -e $data/quorate.gap ]]; then
+    echo gap
   else
     echo follows
   fi

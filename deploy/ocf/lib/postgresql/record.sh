@@ -9,12 +9,22 @@ SCORE_MANUAL=1
 SCORE_DISCONNECTED=-1000
 SCORE_WAITING=-1000000 # -INFINITY, which no constraint outweighs
 
+private_attribute() {
+  "$sync_tools/attrd_updater" --private --name "$@"
+}
+
+# Prints "NODE VALUE" for every node that has the attribute.
+values_of() {
+  private_attribute "$1" --query --all 2>/dev/null |
+    sed -n 's/.* host="\(.*\)" value="\(.*\)"$/\1 \2/p'
+}
+
 # read_record [--latest]
 read_record() {
   local pair key
   sync_read "$@" || return
   record=([generation]=0 [primary]='' [mode]='' [standbys]='' [acks]=0
-    [system]='' [base]='' [floor]=0 [branch]='')
+    [system]='' [base]='' [floor]=0 [branch]='' [unproven]='')
   for pair in $sync_record; do record[${pair%%=*}]=${pair#*=}; done
   for key in generation acks floor; do [[ ${record[$key]} =~ ^[0-9]+$ ]] || return; done
   [[ -z $sync_record || ${record[base]} =~ ^[0-9]+@ ]]
@@ -25,6 +35,7 @@ write_record() {
   for key in generation primary mode standbys acks system base floor branch; do
     pairs+=("$key=${record[$key]}")
   done
+  [[ -z ${record[unproven]} ]] || pairs+=(unproven=1)
   [[ ${pairs[*]} == "$sync_record" ]] || sync_write "${pairs[@]}"
 }
 
@@ -70,11 +81,27 @@ read_server() {
         from pg_stat_replication where sync_priority > 0),
       translate(current_setting('synchronous_standby_names'), E'\n', ' ')
     from pg_control_system(), pg_last_wal_receive_lsn() received,
-      pg_last_wal_replay_lsn() replayed") || return
+      pg_last_wal_replay_lsn() replayed") || {
+    is_recovering && read_closed_standby
+    return
+  }
   fields='^[0-9-]+(\|(0|[1-9][0-9]{0,17})?){2}\|[A-Za-z]*\|[tf]\|[A-Za-z0-9._ -]*\|'
   [[ $answer =~ $fields ]] || return
   IFS='|' read -r system position replayed replay_wait is_durable connected setting <<<"$answer"
   parse_standby_names "$setting" && read_branch
+}
+
+# Like read_server, for a standby that accepts no connections. It may never do so: after a start, it
+# waits for the end of each transaction with more than 64 subtransactions.
+read_closed_standby() {
+  local commit
+  [[ -e $data/standby.signal ]] && system=$(control 'Database system identifier') &&
+    [[ $system =~ ^[0-9]+$ ]] && setting=$(configured synchronous_standby_names) &&
+    commit=$(configured synchronous_commit) && parse_standby_names "$setting" || return
+  # SQL shows the identifier with a sign
+  system=$((10#$system)) connected='' replay_wait='' is_durable=f
+  if [[ $commit == on || $commit == remote_apply ]]; then is_durable=t; fi
+  read_replay_from_disk
 }
 
 # take_rule NAMES puts this server's synchronous set into `record`. NAMES may connect soon.
@@ -111,18 +138,23 @@ next_generation() {
 record_promotion() {
   take_rule "${record[standbys]//,/ }" || return
   next_generation
-  record[base]=$branch record[floor]=$position record[branch]=''
+  record[base]=$branch record[floor]=$position record[branch]='' record[unproven]=''
   write_record
+}
+
+# Only a promotion, or adopt_primary, gives the record another primary.
+may_update_record() {
+  [[ -z $sync_record || ${record[primary]} == "$node" ]]
 }
 
 # Seeds or corrects the record on the primary. Only a change needs quorum.
 record_primary() {
   local before
-  read_record || return
+  read_record && may_update_record || return
   before=${record[*]}
   read_server && describe_primary || return
   [[ ${record[*]} != "$before" ]] || return 0
-  read_record --latest && describe_primary && write_record
+  read_record --latest && may_update_record && describe_primary && write_record
 }
 
 describe_primary() {
@@ -131,6 +163,7 @@ describe_primary() {
   if [[ ${record[primary]} != "$node" || ${record[system]} != "$system" ||
     ${record[branch]:-$branch} != "$branch" ]]; then
     next_generation
+    record[unproven]=1
   fi
   take_rule "${OCF_RESKEY_CRM_meta_notify_start_uname:-}" || return
   record[branch]=$branch

@@ -12,7 +12,9 @@ endpoint=(-d postgres -h "${OCF_RESKEY_pghost:-/var/run/postgresql}"
 timeout_s=$((${OCF_RESKEY_CRM_meta_timeout:-60000} / 1000))
 # Held on descriptor 9 during a start and during a copy, so that they exclude each other
 lock=/run/postgresql-rejoin${data//\//-}.lock
-ARCHIVE_S=10
+LAUNCH_S=3
+ARCHIVE_S=${OCF_RESKEY_archive_wait:-10}
+is_number "$ARCHIVE_S" || ARCHIVE_S=10 # a stop must work with any parameters
 cd /
 
 # Anyone who can read a lock's file can hold the lock.
@@ -60,8 +62,11 @@ has_processes() {
 
 # True if the server rejects connections, as it does until its data is consistent.
 is_recovering() {
+  [[ $(as_owner "$bindir/pg_isready" -t "$timeout_s" "${endpoint[@]}") == *' rejecting '* ]]
+}
+
+is_accepting() {
   as_owner "$bindir/pg_isready" -q -t "$timeout_s" "${endpoint[@]}"
-  (($? == 1))
 }
 
 # Call after a failed query. True if all sessions are in use, or one has just become free. The
@@ -69,7 +74,7 @@ is_recovering() {
 is_full() {
   local said limit
   said=$(ask_local -c select 2>&1) && return
-  (($? == 2)) && as_owner "$bindir/pg_isready" -q -t "$timeout_s" "${endpoint[@]}" || return
+  (($? == 2)) && is_accepting || return
   [[ $said != *'too many clients'* && $said != *'connection slots are reserved'* ]] || return 0
   limit=$(configured max_connections) && is_number "$limit" && (($(list_processes | wc -l) > limit))
 }
@@ -94,8 +99,14 @@ start_standby() {
 # launch [OPTIONS]
 launch() {
   has_processes || as_owner rm -f "$data/postmaster.pid"
-  as_owner "$bindir/pg_ctl" -s -D "$pgdata" -o "$start_opts${1:-}" -w -t $((timeout_s / 4 + 1)) \
-    start || is_recovering
+  as_owner "$bindir/pg_ctl" -s -D "$pgdata" -o "$start_opts${1:-}" -w -t $LAUNCH_S start && return
+  await $((timeout_s / 4 - LAUNCH_S)) has_launch_ended
+  is_recovering || is_accepting
+}
+
+# A standby may accept no connections although it has replayed its WAL.
+has_launch_ended() {
+  ! has_processes || is_accepting || { read_replay_from_disk && ((replayed >= position)); }
 }
 
 # A zombie has no working directory.

@@ -1,7 +1,8 @@
 # Decides when a standby may stream. One whose WAL has diverged would report the end of that WAL as
 # flushed, and so acknowledge commits that it never gets. From its start or an election until it
 # has been compared with the primary, it therefore asks for a slot that does not exist.
-HOLD="primary_slot_name = 'quorate_awaits_comparison'"
+HOLD_SLOT=quorate_awaits_comparison
+HOLD="primary_slot_name = '$HOLD_SLOT'"
 overrides=$data/postgresql.auto.conf
 OLDEST_WAL=$sync_id-oldest-wal
 
@@ -38,7 +39,7 @@ admit() {
   end=$position
   # The rest is a part of a record
   if [[ $replay_wait == RecoveryRetrieveRetryInterval ]]; then end=$replayed; fi
-  [[ $(compare_with_primary "$timeline" "$end") == follows ]] && release
+  [[ $(compare_with_primary "$timeline" "$end") == follows ]] && release && create_own_slot
 } 8>"$lock.hold"
 
 is_ready_to_compare() {
