@@ -1,4 +1,4 @@
-/** Runs the steps of docs/recipes/databases.md on the machines of a cluster. */
+/** Runs the steps of the manual's database recipes on the machines of a cluster. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { SystemdMachine } from "../systemd/machines/machine.ts";
@@ -6,19 +6,22 @@ import { guideSteps } from "../testbed/guide-steps.ts";
 import { DEBIAN_12, selectedDebian } from "@quorate/fixtures/debian-release";
 import { installation } from "@quorate/fixtures/installation";
 
-const PAGE = join(installation.root, "docs", "recipes", "databases.md");
+const PAGES = ["databases.md", "database-jobs.md"];
 const POSTGRESQL_RECIPE = "/usr/lib/quorate/deploy/examples/postgresql.crm";
 
 /** Runs the steps of the section with this title. Debian 13 gets PostgreSQL 17, as the page says. */
 export async function followSection(
   title: string,
   machines: ReadonlyMap<string, SystemdMachine>,
+  { edit = (text) => text }: { readonly edit?: (text: string) => string } = {},
 ): Promise<void> {
-  const sections = readFileSync(PAGE, "utf8").split(/^(?=## )/m);
-  const section = sections.find((one) => one.startsWith(`## ${title}\n`)) ?? "";
-  const hasVersion17 = title === "PostgreSQL" && selectedDebian() !== DEBIAN_12;
+  const sections = PAGES.flatMap((name) =>
+    readFileSync(join(installation.root, "docs", "recipes", name), "utf8").split(/^(?=## )/m),
+  );
+  const section = edit(sections.find((one) => one.startsWith(`## ${title}\n`)) ?? "");
+  const hasVersion17 = title.includes("PostgreSQL") && selectedDebian() !== DEBIAN_12;
   const steps = guideSteps(hasVersion17 ? section.replaceAll(/\b15\b/g, "17") : section);
-  if (steps.length === 0) throw new Error(`${PAGE} has no section ${title} with steps`);
+  if (steps.length === 0) throw new Error(`the manual has no section ${title} with steps`);
   const all = [...machines.values()];
   if (hasVersion17)
     for (const machine of all) await machine.must(`sed -i s,/15/,/17/,g ${POSTGRESQL_RECIPE}`);

@@ -1,6 +1,7 @@
 /** Tests the promotion proof of `ocf:quorate:mariadb` on real servers, without a cluster. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { installation } from "@quorate/fixtures/installation";
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
 import { HAS_MACHINES } from "../systemd/machines/systemd-machines.ts";
 import { type ServerSandbox, startServerSandbox } from "./server-sandbox.ts";
@@ -10,6 +11,9 @@ type Step = readonly [script: string, output?: string];
 
 const SITE: Step = ["create_site"];
 const SAVED_DATA = "ls /run/db/1/data | grep -c quorate-lost || true";
+
+const RECIPE = readFileSync(join(installation.root, "docs/recipes/databases.md"), "utf8");
+const [, RECIPE_PRIVILEGES] = /grant (replication slave[^]*?) on /.exec(RECIPE)!;
 
 const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
   "a new site waits for all servers, and promotes the one with the most transactions": [
@@ -102,6 +106,69 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ["agent 1 monitor || echo $?", "1"],
     ["sql 2 'set global max_connections = 10'; fill 2; monitor 2"],
     ["crash 1; monitor 2 || echo $?", "1"],
+  ],
+  "errant transactions are reported and are no progress, but their copy is a witness": [
+    SITE,
+    ["insert 1 1 1; each rejoin 2 3; insert 3 101 105; monitor 3; copy 3 errant", "0-3-10"],
+    ["insert 1 2 4; rejoin 2; crash 1; elect 2 3", "elected behind"],
+    ["promote 2; rejoin 3; rows 3; copy 3 errant; ls /run/db/3/data | grep -c lost", "4\nnone\n1"],
+  ],
+  "the replay of a relay log skips no commit whose number an errant transaction has": [
+    SITE,
+    ["insert 3 101 101; insert 1 1 3; rejoin 2; crash 1; elect 3 2", "behind elected"],
+    ["elect 3 2; rows 3; copy 3 errant", "behind elected\n1\n0-3-5"],
+  ],
+  "a requested copy that fails leaves the replica connected": [
+    SITE,
+    ["sql 1 'create table app.m (n int) engine myisam'; touch /run/db/3/data/quorate-recopy"],
+    ["insert 1 1 1; rejoin 3; rows 3; grep -c InnoDB /run/db/3/data/quorate-reclone.log", "1\n1"],
+  ],
+  "commits that only a copy with errant transactions has received are awaited": [
+    SITE,
+    ["cut_off 2; insert 3 101 105; insert 1 1 3; crash 1"],
+    ["elect 2 3", "missing:n1 unknown:it has errant transactions (0-3-9)"],
+    ["start 1; promote 1; rows 1", "3"],
+  ],
+  "scheduled events run only on the primary": [
+    ["create_servers; configure event-scheduler=ON; start_site"],
+    ["for n in 1 2; do sql $n 'select @@event_scheduler'; done", "ON\nOFF"],
+    ["sql 1 'create event app.e on schedule every 1 second do replace app.t values (1)'"],
+    [
+      "await 2 'select count(*) from app.t' 1; agent 1 demote; sql 1 'select @@event_scheduler'",
+      "OFF",
+    ],
+    ["monitor 3; promote 2; agent 1 stop; start 1; sleep 2; rejoin 1; copy 1 errant", "none"],
+    [SAVED_DATA, "0"],
+  ],
+  "a replica that is made writable fails, unless the primary has ended before": [
+    SITE,
+    ["sql 2 'set global read_only = 0'; agent 2 monitor || echo $?; record primary", "9\nn1"],
+    ["agent 2 demote; insert 1 1 1; each rejoin 2 3; cut_off 3; insert 1 2 2; rejoin 2"],
+    ["sql 1 shutdown; while [ -e /run/db/1/pid ]; do sleep 0.2; done; agent 1 monitor || true"],
+    ["sql 3 'set global read_only = 0'; agent 3 monitor || echo $?", "9"],
+    ["sql 2 'set global read_only = 0'; agent 2 monitor || echo $?; record primary", "8\nn2"],
+    ["record mode", "sync"],
+  ],
+  "without a proven promotion, a diverged copy is replaced only on request, and in its turn": [
+    SITE,
+    ["rm /run/cib/cluster/*; monitor_primary 1; insert 3 101 101; each monitor 2 3 3"],
+    ["record unproven; copy 3 diverged; rows 3", "1\n1\n1"],
+    ["echo replica=2 copying=1 >/run/cib/n2/db-copy; touch /run/db/3/data/quorate-recopy"],
+    ["each monitor 3 3; copy 3 attempts; rows 3", "0\n1"],
+    ["monitor 2; rejoin 3; rows 3; cat /run/cib/n3/db-copy", "0\nid=3 replica=2"],
+  ],
+  "replication uses TLS, and needs few privileges": [
+    [
+      `create_servers; echo root >/run/db/admin; cd /run/db
+      openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db -keyout key -out cert 2>/dev/null
+      chown mysql key; configure ssl-key=/run/db/key ssl-cert=/run/db/cert; start_site`,
+    ],
+    [
+      `sql 1 "revoke all on *.* from replicator; grant ${RECIPE_PRIVILEGES} on *.* to replicator require ssl"`,
+    ],
+    ["sql 1 'create view app.v as select 1; create procedure app.p() select 7'"],
+    ["insert 1 1 3; touch /run/db/3/data/quorate-recopy; rejoin 3; sql 3 'call app.p()'", "7"],
+    ["rejoin 2; crash 1; monitor 2; promote 3; rejoin 2; insert 3 4 4; rejoin 2; rows 2", "4"],
   ],
   "an asynchronous site promotes its last server": [
     ["create_site 0; record mode", "async"],

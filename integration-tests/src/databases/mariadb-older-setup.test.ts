@@ -24,8 +24,13 @@ async function awaitReplication(): Promise<void> {
 describe.runIf(HAS_MACHINES)("an older MariaDB setup", { timeout: LIMIT_MS }, () => {
   beforeAll(async () => {
     site = await startSite();
-    await run("node1", `sed -i s/ocf:quorate:mariadb/ocf:heartbeat:mariadb/ ${RECIPE}`);
-    await followSection("MariaDB", site.cluster.machines);
+    await run(
+      "node1",
+      `sed -i 's/ocf:quorate:mariadb/ocf:heartbeat:mariadb/; s/ admin_user=root//' ${RECIPE}`,
+    );
+    await followSection("MariaDB", site.cluster.machines, {
+      edit: (text) => text.replace(/grant replication slave.*? on /, "grant all on "),
+    });
   }, LIMIT_MS);
   afterAll(() => site?.close());
 

@@ -8,7 +8,7 @@ agent() {
     config=$dir/my.cnf datadir=$dir/data log=$dir/error.log pid=$dir/pid socket=$dir/socket
     CRM_meta_on_node=n$1 CRM_meta_timeout=${timeout:-50000} CRM_meta_interval=${interval:-0}
     CRM_meta_role=$role)
-  env "${settings[@]/#/OCF_RESKEY_}" OCF_RESOURCE_INSTANCE=db HA_SBIN_DIR=/run/tools \
+  env "${settings[@]/#/OCF_RESKEY_}" OCF_RESKEY_admin_user="$(cat /run/db/admin 2>/dev/null)" OCF_RESOURCE_INSTANCE=db HA_SBIN_DIR=/run/tools \
     /opt/ocf/quorate/mariadb $2 2>>/run/db/agent.log
 }
 each() { for n in "${@:2}"; do $1 $n; done; }
@@ -20,6 +20,8 @@ await() { until [ "$(sql $1 "$2" 2>&1)" = "$3" ]; do sleep 0.2; done; }
 insert() { sql $1 "$(seq -f 'insert into app.t values (%g);' $2 $3)"; }
 rows() { sql $1 'select count(*) from app.t'; }
 record() { grep -oP "\b$1=\K\S*" /run/cib/cluster/db_SYNC_STATE; }
+copy() { grep -oP "\b$2=\K\S*" /run/cib/n$1/db-copy || echo none; }
+configure() { for n in 1 2 3; do printf '%s\n' "$@" >>/run/db/$n/my.cnf; done; }
 cut_off() { sql $1 'stop slave io_thread'; }
 
 verdict() {
@@ -86,6 +88,10 @@ create_servers() {
 # Server 1 becomes the primary.
 create_site() {
   create_servers $1
+  start_site
+}
+
+start_site() {
   each start 2 3 1
   agent 1 promote
   each monitor 2 3

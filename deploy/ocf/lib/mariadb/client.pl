@@ -12,14 +12,26 @@ our @CLIENT_FLAGS = qw(--binary-mode --local-infile=0);
 my %ENTITY = (lt => '<', gt => '>', amp => '&', quot => '"');
 my $HISTORY = 'select @@gtid_binlog_state as logged, @@gtid_slave_pos as replayed';
 
-# Returns the arguments that log a client in, locally unless there is a host.
+# Returns the arguments that log a client in, locally unless there is a host. --ssl uses TLS if the
+# server offers it.
 sub login {
     my (%options) = @_;
+    my $port = parameter('replication_port');
     my @place = defined $options{host}
-        ? ('--protocol=tcp', "--host=$options{host}", '--port=' . parameter('replication_port'))
+        ? ('--protocol=tcp', '--ssl', "--host=$options{host}", "--port=$port")
         : ('--socket=' . parameter('socket'));
-    my $user = parameter(($options{account} // 'replication') . '_user');
-    return ('--no-defaults', @place, "--user=$user");
+    return ('--no-defaults', @place, '--user=' . parameter(account_of(%options) . '_user'));
+}
+
+# Returns the prefix of the parameters with the user and the password.
+sub account_of {
+    my (%options) = @_;
+    return $options{account}
+        // (defined $options{host} || parameter('admin_user') eq '' ? 'replication' : 'admin');
+}
+
+sub password_of {
+    return parameter(account_of(@_) . '_passwd');
 }
 
 # Returns the columns of all results by name, or dies. Options: host, account, limit_ms.
@@ -38,7 +50,7 @@ sub query_xml {
     my ($statements, %options) = @_;
     my $left_ms = left_ms() - least($RESERVE_MS, left_ms() / 2);
     my @flags = (@CLIENT_FLAGS, '--xml', $options{host} ? "--connect-timeout=$PEER_CONNECT_S" : ());
-    local $ENV{MYSQL_PWD} = parameter(($options{account} // 'replication') . '_passwd');
+    local $ENV{MYSQL_PWD} = password_of(%options);
     local $OUTPUT_MAX = $ANSWER_BYTES_MAX;
     my ($code, $text) = in_child(least($left_ms, $options{limit_ms} // $left_ms), sub {
         pipe(my $out, my $in) or return 1;
@@ -83,6 +95,12 @@ sub server_status {
 sub is_writable {
     my $found = query('select @@read_only as read_only', limit_ms => $PEER_MS, @_);
     return scalar($found->{read_only} =~ /^(?:0|OFF)\z/);
+}
+
+sub offers_tls {
+    my ($host) = @_;
+    my $found = query('select @@have_ssl as tls', host => $host, limit_ms => $PEER_MS);
+    return $found->{tls} eq 'YES' ? 1 : 0;
 }
 
 sub history_at {

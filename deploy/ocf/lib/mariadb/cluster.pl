@@ -1,5 +1,6 @@
 # The MariaDB agent's state in the cluster: that of ../sync-state.sh, the promotion score, and the
 # attribute ID-copy. That is `primary=GENERATION`, `replica=GENERATION`, or a report (proof.pl).
+# A replica adds `errant`, `copying`, `attempts` or `diverged` (replica.pl).
 # Licence: Apache-2.0.
 use strict;
 
@@ -40,17 +41,18 @@ sub is_loss_accepted {
     return sync_state($script, format_fields($record)) eq 'yes';
 }
 
-# Returns the attribute ID-copy of all running copies, by node.
+# Returns the attribute ID-copy of all running copies, or that with another suffix, by node.
 sub read_copies {
-    my ($code, $text) = run_program(left_ms(), "$TOOLS/attrd_updater", '-QA', '-n', "$ID-copy");
-    die "cannot read $ID-copy: $text\n" if !defined $code || ($code && $code != $NO_SUCH_ATTRIBUTE);
+    my $name = "$ID-" . ($_[0] // 'copy');
+    my ($code, $text) = run_program(left_ms(), "$TOOLS/attrd_updater", '-QA', '-n', $name);
+    die "cannot read $name: $text\n" if !defined $code || ($code && $code != $NO_SUCH_ATTRIBUTE);
     my %values = $text =~ /host="([^"]*)" value="([^"]+)"/g;
     return { map { $_ => parse_fields($values{$_}) } keys %values };
 }
 
 sub publish_copy {
-    my ($fields) = @_;
-    set_attribute("$ID-copy", $fields && format_fields($fields));
+    my ($fields, $suffix) = @_;
+    set_attribute("$ID-" . ($suffix // 'copy'), $fields && format_fields($fields));
 }
 
 sub is_serving {

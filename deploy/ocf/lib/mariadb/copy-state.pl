@@ -9,6 +9,8 @@
 #   elected       the last generation that it has recorded, or tried to
 #   dropped       the generation whose unconfirmed commits crash recovery was told to drop
 #   logged_from   the position since which its binary log also has the replicated transactions
+#   legitimate    its history when it last was the primary, or was compared with the primary's.
+#                 Absent while it is the primary
 #   members       the server ids of the other copies
 #   reclones      the attempts of reclone.pl
 #   scan_*        the progress of relay-log.pl

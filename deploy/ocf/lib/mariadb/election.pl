@@ -4,7 +4,7 @@ use strict;
 
 our $NEVER;
 # Of the complete copies, prefer one that all others can follow without a new copy of the data
-my %SCORE = (accepted => 500, last_primary => 200, most => 100, complete => 10);
+my %SCORE = (accepted => 500, last_primary => 200, most => 100, complete => 10, errant => 5);
 # How long the reports of running copies, or a demoted primary's last commits, are awaited
 my $REPORTS_MS = 10_000;
 my $LAST_COMMITS_MS = 2_000;
@@ -37,6 +37,7 @@ sub stand_for_election {
         # Of equal copies, a new site promotes the first in node_list
         return { is_elected => 1, score => has_score($complete[0]) ? $SCORE{complete} : undef };
     }
+    return elected('errant') if $own->{report}{errant};
     return elected('last_primary') if $node eq $record->{primary};
     return elected(has_most($node, \%reports) ? 'most' : 'complete');
 }
@@ -74,25 +75,15 @@ sub publish_report {
     my $fault = $@ =~ s/\n.*//sr;
     my $status = server_status();
     die "$fault\n" if $status->{has_receiver};
-    my $has_backlog = !defined $received || !contains(all_up_to($status->{applied}), $received);
     # A restarted applier shows no error until it has failed again
     my $error = $status->{Last_SQL_Errno}
         || ($before->{applied} eq $status->{applied} && $before->{Last_SQL_Errno});
-    $fault ||= "its SQL thread fails with error $error" if $has_backlog && $error;
     $fault = 'its data is an unfinished copy' if is_half_loaded();
-    my @replayable = ($status->{replayed}, $fault ? () : $received);
-    my $is_on_branch = $state->{relay} && $state->{source} eq $record->{primary}
-        && $state->{followed} == $record->{generation};
-    my $has = history_of($status->{applied}, @replayable, $is_on_branch && all_up_to(@replayable));
-    my $report = {
-        generation => $record->{generation},
-        id => $status->{server_id},
-        followed => $state->{followed},
-        has => is_half_loaded() ? undef : $has,
-        bound => scalar bound($record, $status),
-    };
-    publish_copy($report);
-    return { report => $report, is_applying => $has_backlog && !$fault, fault => $fault };
+    my $own = compose_report(local_node(), $record, $status, $state,
+        received => $received, fault => $fault, error => $error);
+    delete $own->{report}{has} if is_half_loaded();
+    publish_copy($own->{report});
+    return $own;
 }
 
 # Returns the received position, or undef if it is not known yet. The applier keeps running.
@@ -113,17 +104,6 @@ sub stop_receiving {
     my $floor = position_of($state->{floor}, $received, server_status()->{replayed});
     save_state(relay => 'closed', floor => $floor);
     return $received;
-}
-
-sub bound {
-    my ($record, $status) = @_;
-    my $state = copy_state();
-    if ($record->{primary} eq local_node()) {
-        return $state->{elected} >= $record->{generation} ? position_of($status->{applied}) : undef;
-    }
-    return undef if !defined $state->{source};
-    return '' if $state->{source} ne $record->{primary};
-    return ($state->{relay} // '') eq 'open' ? undef : $state->{floor};
 }
 
 1;

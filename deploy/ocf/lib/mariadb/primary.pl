@@ -14,22 +14,27 @@ my $READ_ONLY_MS = 2_000;
 my $READ_ONLY_ATTEMPTS = 10;
 
 sub become_primary {
-    my ($record) = @_;
+    my ($record, %basis) = @_;
     query('stop slave; set global rpl_semi_sync_master_wait_no_slave = 1, '
         . "rpl_semi_sync_master_wait_point = 'AFTER_SYNC', rpl_semi_sync_master_enabled = 1");
-    start_generation($record, replication_terms());
+    start_generation($record, replication_terms(), %basis);
     query('reset slave all; set global read_only = 0');
+    start_events();
     sync_state('sync_end_accepted_loss');
     set_attribute(parameter('reader_attribute'), 1);
 }
 
-# Seeds or corrects the record.
+# Seeds or corrects the record. Only a promotion gives it another primary.
 sub maintain_record {
     my $terms = replication_terms();
     my $record = read_record();
     return claim_role($record) if is_recorded($record, $terms) && !needs_generation($record);
     $record = read_record('--latest');
-    return start_generation($record, $terms) if needs_generation($record);
+    return if !may_serve($record);
+    my $is_proven = $record->{generation} && !$record->{unproven}
+        && (copy_state()->{source} // '') eq local_node();
+    return start_generation($record, $terms, unproven => $is_proven ? undef : 1)
+        if needs_generation($record);
     write_record({ %$record, %$terms, floor => position_of(server_status()->{applied}) });
     claim_role($record);
 }
@@ -48,10 +53,10 @@ sub needs_generation {
 }
 
 sub start_generation {
-    my ($previous, $terms) = @_;
+    my ($previous, $terms, %basis) = @_;
     my @known = ($previous->{generation}, map { $_->{followed} // 0 } values %{ read_copies() });
     my ($last) = sort { $b <=> $a } @known, copy_state()->{followed};
-    my $record = { %$terms, generation => $last + 1, primary => local_node() };
+    my $record = { %$terms, %basis, generation => $last + 1, primary => local_node() };
     $record->{logged_from} = copy_state()->{logged_from} // server_status()->{replayed};
     save_state(elected => $record->{generation});
     claim_role($record);
@@ -61,6 +66,7 @@ sub start_generation {
 
 sub claim_role {
     my ($record) = @_;
+    save_state(legitimate => undef);
     publish_copy({ primary => $record->{generation} });
     set_candidacy($PRIMARY_SCORE, undef);
 }
@@ -104,6 +110,7 @@ sub has_unlisted_replica {
 # A commit that waits for a replica blocks read_only. Turning semi-synchronous replication off
 # would acknowledge that commit, so its client is disconnected instead.
 sub end_writes {
+    stop_events();
     for (1 .. $READ_ONLY_ATTEMPTS) {
         kill_threads(threads($CLIENTS));
         next if !eval { query('set global read_only = 1', limit_ms => $READ_ONLY_MS) };
@@ -111,6 +118,15 @@ sub end_writes {
         return 1;
     }
     die "MariaDB does not become read-only: $@";
+}
+
+# Whatever this server writes from now on is errant.
+sub end_term {
+    my $state = copy_state();
+    return if ($state->{source} // '') ne local_node() || defined $state->{legitimate};
+    stop_events();
+    set_attribute(parameter('reader_attribute'), 0);
+    save_state(legitimate => server_status()->{applied});
 }
 
 1;

@@ -15,6 +15,7 @@
 #   bound       a position beyond which it has confirmed nothing. Absent if the copy cannot know
 #               that, as after a restore
 #   followed    the last generation in which it was the primary, or followed the primary
+#   errant      transactions that it has written while it was not the primary
 use strict;
 
 # `$reports` has the reports of the record's generation, by node. `$nodes` lists all servers.

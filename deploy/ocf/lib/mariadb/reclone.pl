@@ -13,12 +13,19 @@ my @SYSTEM_TABLES = qw(global_priv db tables_priv columns_priv procs_priv proxie
     roles_mapping proc event func servers);
 my @DUMP_FLAGS = qw(--single-transaction --hex-blob --max-allowed-packet=1G --loose-dump-history);
 
+# A fresh copy makes a wrong promotion final, so a diverged copy needs a proven one, or a request.
+# Returns true if the copy has begun.
 sub reclone {
-    my ($host) = @_;
+    my ($record, $host, %why) = @_;
     my ($server, $attempts) = split /#/, copy_state()->{reclones} // '';
     $attempts = 0 if ($server // '') ne incarnation() . $host;
+    if ($why{is_diverged} && $record->{unproven}) {
+        publish_replica($record, diverged => 1);
+        die "it may have commits that the primary lacks, so its data is not replaced\n";
+    }
     die 'copying the primary failed: see ' . data_file('quorate-reclone.log') . "\n"
         if $attempts >= $ATTEMPTS_MAX;
+    return 0 if !take_turn($record, $attempts);
     stop_replication();
     my $state = copy_state();
     save_state(
@@ -38,11 +45,38 @@ sub reclone {
         $SIG{ALRM} = sub { kill 'KILL', -$$ };
         alarm $JOB_S;
         $ENV{OCF_RESKEY_CRM_meta_timeout} = $JOB_S * 1000;
-        $ENV{MYSQL_PWD} = parameter('replication_passwd');
         print STDERR eval { replace_data($host) } ? "copied the data of $host\n" : $@;
         remove_files(map { data_file("quorate-$_.sql") } qw(data accounts old));
         return 0;
     });
+    return 1;
+}
+
+# One copy is replaced at a time, and the one with the fewest attempts comes first. Of two that claim
+# the turn together, at least one sees the other's claim.
+sub take_turn {
+    my ($record, $attempts) = @_;
+    my $is_ahead = sub {
+        my ($name, $copy) = @_;
+        return $copy->{copying} || (defined $copy->{attempts}
+            && ($copy->{attempts} <=> $attempts || $name cmp local_node()) < 0);
+    };
+    my $must_wait = sub {
+        my $copies = read_copies();
+        return grep { $_ ne local_node() && $is_ahead->($_, $copies->{$_}) } keys %$copies;
+    };
+    if (!$must_wait->()) {
+        publish_replica($record, copying => 1);
+        return 1 if read_record('--latest')->{generation} == $record->{generation}
+            && read_copies()->{ local_node() }{copying} && !$must_wait->();
+    }
+    log_line('this copy waits while another is replaced');
+    publish_replica($record, copying => undef, attempts => $attempts);
+    return 0;
+}
+
+sub is_copy_requested {
+    return -e data_file('quorate-recopy');
 }
 
 sub is_recloning {
@@ -76,7 +110,7 @@ sub replace_data {
     my ($host) = @_;
     my $position = dump_primary($host);
     if (!is_half_loaded()) {
-        dump_to('old', login(), @DUMP_FLAGS, '--all-databases');
+        dump_to('old', undef, '--all-databases');
         my $kept = data_file('quorate-lost-' . time() . '.sql');
         rename_file(data_file('quorate-old.sql'), $kept);
         sync_files($kept);
@@ -87,7 +121,7 @@ sub replace_data {
     load('data');
     # The agent must still be able to log in if the job is interrupted here
     my $kept_users = join ', ', "'mariadb.sys'",
-        map { quoted(parameter("${_}_user")) } qw(replication test);
+        map { quoted(parameter("${_}_user")) } qw(replication test admin);
     query(join '; ', $unlogged, map {
         "delete from mysql.$_" . (/priv\z|^db\z|^roles/ ? " where user not in ($kept_users)" : '')
     } @SYSTEM_TABLES);
@@ -96,7 +130,7 @@ sub replace_data {
         . "where status = 'ENABLED'; flush privileges; reset master; "
         . "set global gtid_binlog_state = '$position'; set global gtid_slave_pos = '$position'");
     sync_files('--file-system', parameter('datadir'));
-    return remove_files(data_file('quorate-incomplete'));
+    return remove_files(map { data_file("quorate-$_") } qw(recopy incomplete));
 }
 
 # Returns the position of the dump. Only InnoDB has snapshots, so all else must not change.
@@ -107,12 +141,11 @@ sub dump_primary {
         . "and engine <> 'InnoDB' limit 1", host => $host)->{name};
     die "$other does not use InnoDB: restore a backup of the primary here\n" if defined $other;
     my $before = definitions_at($host);
-    my @source = (login(host => $host), @DUMP_FLAGS);
     my @databases = databases(host => $host);
     my @content = @databases ? ('--databases', '--', @databases) : qw(-d -t mysql db);
-    dump_to('data', @source, '--master-data=2', '--gtid', @content);
+    dump_to('data', $host, '--master-data=2', '--gtid', @content);
     my @rows_only = qw(--no-create-info --replace --complete-insert --loose-dump-history=0);
-    dump_to('accounts', @source, @rows_only, 'mysql', @SYSTEM_TABLES);
+    dump_to('accounts', $host, @rows_only, 'mysql', @SYSTEM_TABLES);
     die "definitions or accounts changed during the dump\n" if definitions_at($host) ne $before;
     my $marker = '^-- SET GLOBAL gtid_slave_pos=';
     my $dump = data_file('quorate-data.sql');
@@ -134,17 +167,20 @@ sub databases {
     return map { pack 'H*', $_ } $found->{names} =~ /[0-9A-F]+/g;
 }
 
+# Without a host, this dumps the local server.
 sub dump_to {
-    my ($name, @arguments) = @_;
+    my ($name, $host, @arguments) = @_;
+    local $ENV{MYSQL_PWD} = password_of(host => $host);
     my $program = parameter('client_binary') =~ s{[^/]*\z}{mariadb-dump}r;
     open(STDOUT, '>&', create_file(data_file("quorate-$name.sql"))) or die "no output: $!\n";
-    my $status = system { $program } $program, @arguments;
+    my $status = system { $program } $program, login(host => $host), @DUMP_FLAGS, @arguments;
     open(STDOUT, '>', '/dev/null');
     die "$program failed\n" if $status != 0;
 }
 
 sub load {
     my ($name) = @_;
+    local $ENV{MYSQL_PWD} = password_of();
     my @flags = (@CLIENT_FLAGS, '--max-allowed-packet=1G', '--init-command=set sql_log_bin = 0');
     my $dump = open_owned(data_file("quorate-$name.sql")) // die "cannot read the dump\n";
     open(STDIN, '<&', $dump) or die "cannot read the dump: $!\n";

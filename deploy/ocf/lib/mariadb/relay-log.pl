@@ -17,7 +17,7 @@ sub replay_relay_log {
     my $is_current = ($state->{scan_server} // '') eq incarnation();
     return $state->{scan_end} if $is_current && $status->{has_applier};
     stop_replication();
-    my $applied = server_status()->{applied};
+    my $applied = progress_of(local_node(), server_status(), $state);
     my %scan = (scan_server => incarnation(), scan_applied => $applied, scan_end => '');
     @scan{qw(scan_next scan_first)} = ('0:0', undef);
     %scan = %$state{ keys %scan } if $is_current && $state->{scan_applied} eq $applied;

@@ -61,7 +61,7 @@ sub start_server {
     });
     my $reserve_ms = left_ms() / 3;
     until (-s parameter('pid') && eval { query('do 1') }) {
-        die "replication_user cannot log in: $@" if $@ =~ /^ERROR (?:1045|1698) /;
+        die account_of() . "_user cannot log in: $@" if $@ =~ /^ERROR (?:1045|1698) /;
         return 0 if waitpid($child, $WNOHANG) == $child;
         last if left_ms() < $reserve_ms && is_recovering();
         die 'MariaDB does not answer: see ' . parameter('log') . "\n" if left_ms() <= $POLL_MS;
