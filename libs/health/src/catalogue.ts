@@ -413,6 +413,37 @@ export const OF_CLUSTER = {
     causes: ["fencing/lost", "miswired/lost"],
     legacy: "none",
   },
+  "commits-blocked": {
+    severity: "critical",
+    summary: "Every commit of {id} on {node} hangs, because no synchronous replica can confirm it",
+    remedy: "Start its replicas, or repair their replication",
+    command: "quorate readiness",
+    evidence: "checked",
+    legacy: "none",
+  },
+  "copy-diverged/errant": {
+    summary:
+      "The replica of {id} on {node} has transactions of its own (up to {cause}), so it cannot apply the primary's",
+    remedy: "Replace its data: docs/recipes/database-jobs.md#a-fresh-copy-of-a-mariadb-replica",
+    accept: "possible",
+    blocksWork: true,
+    legacy: "none",
+  },
+  "copy-diverged/kept": {
+    summary:
+      "The replica of {id} on {node} has commits that the primary lacks, and is not replaced automatically",
+    remedy:
+      "Check which one is right, then see docs/recipes/database-jobs.md#a-fresh-copy-of-a-mariadb-replica",
+    accept: "possible",
+    blocksWork: true,
+    legacy: "none",
+  },
+  "unused-slot": {
+    summary: "Unused replication slots of {id} fill the disk of {node} with WAL: {cause}",
+    remedy: "Reconnect their clients, or drop them there with pg_drop_replication_slot()",
+    accept: "possible",
+    legacy: "none",
+  },
   "mariadb-setup": {
     summary:
       "A failover of {resource} can lose acknowledged commits: ocf:heartbeat:mariadb promotes a replica that lags",

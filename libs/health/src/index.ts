@@ -59,12 +59,15 @@ export { currentProblems } from "./services/current-problems.ts";
 export { maskedProblems } from "./services/superseded-problems.ts";
 export {
   COPY_STATES,
+  LAG_UNITS,
+  blockedCommitFindings,
   judgeCopies,
   lacksReplicationCheck,
   replicationFindings,
   worstFirst,
 } from "./replication/judge-copies.ts";
-export type { Copy, CopyReading, ReadCopy } from "./replication/judge-copies.ts";
+export type { PromotionState } from "./replication/promotion-proof.ts";
+export type { Copy, CopyReading, Lag, ReadCopy } from "./replication/judge-copies.ts";
 export {
   asynchronousWarnings,
   promotionFindings,

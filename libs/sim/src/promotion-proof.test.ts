@@ -39,3 +39,15 @@ test.each([
 ])("with ocf:%s:mariadb, %i nodes warn of the older recipe", (provider, count) => {
   expect(database(provider, "mariadb").texts("mariadb-setup")).toHaveLength(count);
 });
+
+test.each([
+  ["db-copy", "errant=0-2-7 id=2 replica=1", "copy-diverged", /on n2 has transactions .*0-2-7/],
+  ["db-copy", "diverged=1 id=2 replica=1", "copy-diverged", /on n2 .* is not replaced/],
+  ["db-unused-slots", "feed,old", "unused-slot", /disk of n2 with WAL: feed, old/],
+])("the attribute %s=%s is a warning", (name, value, kind, text) => {
+  const { site, texts } = database("quorate", "mariadb");
+  site.attribute("n2", name, value);
+  expect(texts(kind)).toEqual(site.nodes.map(() => expect.stringMatching(text)));
+  site.attribute("n2", name, null);
+  expect(texts(kind)).toEqual([]);
+});

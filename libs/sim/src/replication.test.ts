@@ -1,7 +1,7 @@
 /** A copy that is not current shows in the health, and holds rolling work but no recovery. */
 import { Prng } from "@quorate/core";
 import { verdictOf } from "@quorate/health";
-import { DEFAULT_RUN_OPTIONS } from "@quorate/policy-engine";
+import { DEFAULT_RUN_OPTIONS, recordedCopies } from "@quorate/policy-engine";
 import { expect, test } from "vitest";
 import { conditionsOn } from "./checks/conditions.ts";
 import { promotable } from "./directed/scripted-cib.ts";
@@ -148,3 +148,30 @@ test.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
     expect([run()?.state, run()?.reason, site.offs]).toEqual(["completed", "", []]);
   },
 );
+
+test("a primary whose commits wait is critical, unless that ends at once", () => {
+  const { site, primary, faults, verdicts } = database({ agent: "pgsqlms" });
+  faults.set(primary.name, "blocked");
+  const { questions } = site.world.copies;
+  site.need("a check", () => site.world.copies.questions > questions);
+  site.run(1_000);
+  faults.clear();
+  expect(site.within(30_000, () => verdicts().join() !== "ok", 500)).toBe(false);
+  faults.set(primary.name, "blocked");
+  site.run(30_000);
+  expect(verdicts()).toEqual(["critical"]);
+  faults.clear();
+  site.run(10_000);
+  expect(verdicts()).toEqual(["ok"]);
+});
+
+test("every node knows how far a replica is behind", () => {
+  const { site, standby, faults } = database({ agent: "pgsqlms" });
+  const lags = () =>
+    site.nodes.map((node) => recordedCopies(node.engine!.replica).flatMap(({ lag }) => lag ?? []));
+  expect(lags()).toEqual([[], [], []]);
+  faults.set(standby, 15_100);
+  site.run(50_000);
+  // The last reading is 3 s later than the primary's
+  expect(lags()).toEqual(site.nodes.map(() => [{ unit: "bytes", amount: 12_000 }]));
+});

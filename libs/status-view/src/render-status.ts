@@ -13,6 +13,7 @@ import {
   plural,
 } from "@quorate/terminal";
 import { renderFailCounts, renderFailedOperations, renderFenceRecords } from "./render-history.ts";
+import { renderReplicaLags } from "./render-lags.ts";
 import { renderNodes } from "./render-nodes.ts";
 import { renderDeviceChecks } from "./render-device-checks.ts";
 import { countResources, renderResources } from "./render-resources.ts";
@@ -57,6 +58,7 @@ export function renderStatus(
       inactive ? "Full List of Resources" : "Active Resources",
       resourceLines(status, inactive),
     ),
+    ...section(0, "Replication Lag", renderReplicaLags(status)),
     ...renderMoves(moves, status.atMs, moment),
     ...section(0, "Migration Summary", renderFailCounts(status.failCounts, time)),
     ...section(0, "Failed Resource Actions", renderFailedOperations(status.failedOperations, time)),

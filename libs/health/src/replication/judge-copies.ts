@@ -18,9 +18,23 @@ export type CopyReading =
       readonly peerFault?: string;
       /** For a database: how far it has applied each stream of changes, as a decimal number. */
       readonly position?: Readonly<Record<string, string>>;
+      /** How much of all changes it has applied, as a decimal number, also without a link. */
+      readonly progress?: { readonly unit: LagUnit; readonly amount: string };
+      /** Set on a primary whose commits wait, because too few synchronous replicas are connected. */
+      readonly isBlocked?: true;
       /** Set if it is meant to store nothing, as a diskless DRBD client. */
       readonly isClient?: true;
     };
+
+export const LAG_UNITS = ["bytes", "transactions"] as const;
+export type LagUnit = (typeof LAG_UNITS)[number];
+
+/** How far a replica is behind the position that its primary had when the check began. */
+export interface Lag {
+  readonly unit: LagUnit;
+  /** Rounded to two digits. */
+  readonly amount: number;
+}
 
 export interface ReadCopy extends CopyId {
   readonly reading: CopyReading;
@@ -40,6 +54,10 @@ export interface Copy extends CopyId {
   readonly state: (typeof COPY_STATES)[number];
   /** Empty for `client` and `current`. */
   readonly cause: string;
+  /** Set for a database's replica that is not current, if both positions are known. */
+  readonly lag?: Lag;
+  /** Set for a primary that acknowledges no commit. It is `current` nevertheless. */
+  readonly isBlocked?: true;
 }
 
 export function lacksReplicationCheck(version: string | undefined): boolean {
@@ -51,8 +69,24 @@ export function judgeCopies(all: readonly ReadCopy[]): readonly Copy[] {
   return all.map(({ resource, primitive, node, reading }) => {
     const peers = all.filter((one) => one.primitive === primitive && one.node !== node);
     const others = peers.map((one) => one.reading);
-    return { resource, primitive, node, ...judge(reading, others) };
+    const judged = judge(reading, others);
+    const lag = judged.state === "current" ? null : lagOf(reading, others);
+    const isBlocked = reading.kind === "read" && reading.isBlocked === true;
+    return {
+      resource,
+      primitive,
+      node,
+      ...judged,
+      ...(lag && { lag }),
+      ...(isBlocked && { isBlocked }),
+    };
   });
+}
+
+export function blockedCommitFindings(copies: readonly Copy[]): readonly Finding[] {
+  return copies
+    .filter(({ isBlocked }) => isBlocked === true)
+    .map(({ resource, primitive: id, node }) => finding("commits-blocked", { resource, id, node }));
 }
 
 export function worstFirst<One extends Copy>(copies: readonly One[]): readonly One[] {
@@ -66,6 +100,13 @@ export function replicationFindings(copies: readonly Copy[]): readonly Finding[]
       ? []
       : finding(`replication/${state}`, { resource, id, node, cause }),
   );
+}
+
+function lagOf(own: CopyReading, others: readonly CopyReading[]): Lag | null {
+  const goal = others.filter((one) => one.kind === "read").find((one) => one.isPrimary)?.progress;
+  if (own.kind !== "read" || own.isPrimary || !own.progress || goal === undefined) return null;
+  const behind = Number(BigInt(goal.amount) - BigInt(own.progress.amount));
+  return { unit: goal.unit, amount: Number(Math.max(behind, 0).toPrecision(2)) };
 }
 
 function judge(own: CopyReading, others: readonly CopyReading[]): Pick<Copy, "state" | "cause"> {

@@ -14,18 +14,23 @@ export interface PromotionState extends ReplicatedPrimitive {
   /** That of the record, or "0" if there is none. */
   readonly generation: string;
   readonly isAsynchronous: boolean;
+  /** Each commit is on `acks` of these servers too. They need not be nodes of the cluster. */
+  readonly standbys: readonly string[];
+  readonly acks: number;
   /** The nodes on which a loss has been accepted, also for an earlier generation. */
   readonly acceptedOn: readonly NodeName[];
   readonly primary: NodeName | null;
   /** The copies that run, each with its agent's reason for waiting, or null. */
   readonly waits: ReadonlyMap<NodeName, string | null>;
+  /** The running MariaDB copies that have transactions of their own, with the last ids of those. */
+  readonly errant: ReadonlyMap<NodeName, string>;
 }
 
 const CAUSE_LENGTH_MAX = 200;
 
 export function promotionStates(cib: Cib): readonly PromotionState[] {
   return [...replicatedPrimitives(cib)].map(([primitive, definition]) => {
-    const record = (clusterOption(cib, `${primitive}_SYNC_STATE`) ?? "").split(" ");
+    const record = clusterOption(cib, `${primitive}_SYNC_STATE`) ?? "";
     const online = (child(cib.root, "status")?.children ?? [])
       .filter(isOnline)
       .map(({ attributes }) => attributes["uname"] ?? "");
@@ -35,13 +40,21 @@ export function promotionStates(cib: Cib): readonly PromotionState[] {
     return {
       ...definition,
       primitive,
-      generation: record.find((word) => word.startsWith("generation="))?.split("=")[1] ?? "0",
-      isAsynchronous: record.includes("mode=async"),
+      generation: fieldOf(record, "generation") ?? "0",
+      isAsynchronous: fieldOf(record, "mode") === "async",
+      standbys: fieldOf(record, "standbys")?.match(/[^,]+/g) ?? [],
+      acks: Number(fieldOf(record, "acks")) || 0,
       acceptedOn: online.filter(
         (node) => transientAttribute(cib, node, `${primitive}-accept-loss`) !== null,
       ),
       primary: running.find((node) => isPromotedOn(cib, primitive, node)) ?? null,
       waits: new Map(running.map((node) => [node, waitOn(node)])),
+      errant: new Map(
+        running.flatMap((node) => {
+          const ids = fieldOf(transientAttribute(cib, node, `${primitive}-copy`), "errant");
+          return ids === undefined ? [] : [[node, ids.slice(0, CAUSE_LENGTH_MAX)] as const];
+        }),
+      ),
     };
   });
 }
@@ -52,6 +65,7 @@ export function promotionFindings(cib: Cib): readonly Finding[] {
       ? [finding("mariadb-setup", { resource: state.primitive })]
       : []),
     ...(state.primary === null ? waitFindings(state) : []),
+    ...copyFindings(cib, state),
   ]);
 }
 
@@ -64,6 +78,25 @@ export function asynchronousWarnings(cib: Cib): readonly string[] {
         `a failover of ${primitive} can lose acknowledged commits, because its replication is ` +
         "not always synchronous. See docs/recipes/databases.md",
     );
+}
+
+function* copyFindings(cib: Cib, state: PromotionState): Iterable<Finding> {
+  const { resource, primitive: id, waits, errant } = state;
+  for (const node of waits.keys()) {
+    const about = { resource, id, node };
+    const slots = transientAttribute(cib, node, `${id}-unused-slots`)?.slice(0, CAUSE_LENGTH_MAX);
+    if (slots) yield finding("unused-slot", { ...about, cause: slots.replaceAll(",", ", ") });
+    const ids = errant.get(node);
+    if (ids !== undefined) yield finding("copy-diverged/errant", { ...about, cause: ids });
+    else if (fieldOf(transientAttribute(cib, node, `${id}-copy`), "diverged") !== undefined)
+      yield finding("copy-diverged/kept", about);
+  }
+}
+
+/** Reads a list of KEY=VALUE, separated by spaces. */
+function fieldOf(text: string | null, key: string): string | undefined {
+  const words = text?.split(" ") ?? [];
+  return words.find((word) => word.startsWith(`${key}=`))?.slice(key.length + 1);
 }
 
 /** Returns at most one finding: that of the reason which is least likely to end by itself. */

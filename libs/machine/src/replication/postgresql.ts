@@ -4,13 +4,21 @@ import type { CopyReading } from "@quorate/health";
 import type { Inspector } from "../read-only-command-runner.ts";
 import { CLIENT_ENV, NO_LINK, type Parameters, asUser, unanswered } from "./client-program.ts";
 
-/** Prints the role, then the timeline and the position, unless a standby does not stream. */
-const QUERY = `select case when pg_is_in_recovery()
-  then concat('standby', (select concat(' ', to_hex(received_tli), ' ',
-    pg_last_wal_replay_lsn() - '0/0') from pg_stat_wal_receiver where status = 'streaming'))
-  else concat('primary ', left(pg_walfile_name(pg_current_wal_flush_lsn()), 8), ' ',
-    pg_current_wal_flush_lsn() - '0/0') end`;
-const ANSWER = /^(primary|standby)(?: ([\dA-Fa-f]+) (\d+))?$/;
+/**
+ * Prints the role and the position, then the timeline, unless a standby does not stream. A primary
+ * adds whether it has fewer synchronous standbys than its commits wait for.
+ */
+const QUERY = String.raw`select case when pg_is_in_recovery()
+  then concat('standby ', pg_last_wal_replay_lsn() - '0/0',
+    (select ' ' || to_hex(received_tli) from pg_stat_wal_receiver where status = 'streaming'))
+  else concat('primary ', pg_current_wal_flush_lsn() - '0/0', ' ',
+    left(pg_walfile_name(pg_current_wal_flush_lsn()), 8),
+    (select ' blocked' from current_setting('synchronous_standby_names') names
+      where names <> '' and current_setting('synchronous_commit') not in ('off', 'local')
+      and coalesce(substring(names from '(?i)^\s*(?:any|first)?\s*(\d{1,9})\s*\(')::int, 1) >
+        (select count(*) from pg_stat_replication
+          where coalesce(sync_priority > 0 and state = 'streaming', true)))) end`;
+const ANSWER = /^(primary|standby) (\d+)(?: ([\dA-Fa-f]+))?( blocked)?$/;
 const REFUSED =
   /no password supplied|authentication failed|pg_hba\.conf|permission denied for|FATAL: +role /;
 
@@ -35,13 +43,17 @@ export async function readPostgresql(
     return { kind: "unchecked", cause: `PostgreSQL refuses ${user} without a password` };
   if (/(?:function|relation) "?pg_\w+\S* does not exist/.test(result.stderr))
     return { kind: "unchecked", cause: "PostgreSQL is older than version 10" };
-  const [, role, timeline, offset] = ANSWER.exec(result.stdout.trim()) ?? [];
+  const [, role, amount = "0", timeline, blocked] = ANSWER.exec(result.stdout.trim()) ?? [];
   if (result.code !== 0 || role === undefined) return unanswered("psql", result);
   const isPrimary = role === "primary";
-  if (timeline === undefined || offset === undefined)
-    return { kind: "read", isPrimary, linkFault: NO_LINK, position: {} };
-  const position = { [Number.parseInt(timeline, 16)]: offset };
-  return { kind: "read", isPrimary, position, ...(isPrimary && { linkFault: NO_LINK }) };
+  return {
+    kind: "read",
+    isPrimary,
+    position: timeline === undefined ? {} : { [Number.parseInt(timeline, 16)]: amount },
+    progress: { unit: "bytes", amount },
+    ...((isPrimary || timeline === undefined) && { linkFault: NO_LINK }),
+    ...(blocked !== undefined && { isBlocked: true }),
+  };
 }
 
 /** Without a host, psql uses the socket directory of its distribution. */

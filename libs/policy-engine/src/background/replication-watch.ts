@@ -15,6 +15,8 @@ const INTERVAL_WITH_FAULT_MS = 5_000;
 const POSTPONED_MS_MAX = 30_000;
 /** A peak of load causes a lag or a timeout, so those begin and end after this many checks. */
 const CONFIRMATIONS = 3;
+/** A smaller change of a lag is not worth a write. */
+const LAG_TOLERANCE = 0.2;
 const RECORDS_MAX = 200;
 
 export class ReplicationWatch {
@@ -68,12 +70,25 @@ export class ReplicationWatch {
   #onResult(copies: readonly Copy[]): void {
     this.#results = [copies, ...this.#results].slice(0, CONFIRMATIONS);
     const before = parseList<Copy>(this.#record);
-    const shown = copies.flatMap((copy) => this.#confirmed(copy, before) ?? []);
-    const records = worstFirst(shown.filter(({ state }) => state !== "current"));
+    const shown = copies.flatMap(
+      (copy) => this.#confirmed(this.#withLastingBlock(copy, before), before) ?? [],
+    );
+    const records = worstFirst(shown.filter((one) => one.state !== "current" || one.isBlocked));
     this.#record = records.length === 0 ? null : JSON.stringify(records.slice(0, RECORDS_MAX));
     this.#write(this.#record);
-    const hasFault = [...copies, ...records].some((one) => one.state === "stale" || isSlow(one));
+    const hasFault = [...copies, ...records].some(
+      (one) => one.state === "stale" || isSlow(one) || one.isBlocked,
+    );
     this.#dueMs = this.#context.timers.nowMs() + (hasFault ? INTERVAL_WITH_FAULT_MS : INTERVAL_MS);
+  }
+
+  /** After a promotion, commits wait for a moment, until the first replica has connected. */
+  #withLastingBlock(copy: Copy, before: readonly Copy[]): Copy {
+    const isBlockedIn = (result: readonly Copy[]): boolean =>
+      result.some((one) => isSameCopy(one, copy) && one.isBlocked);
+    const { isBlocked: _isBlocked, ...unblocked } = copy;
+    const isLasting = this.#results.filter(isBlockedIn).length === CONFIRMATIONS;
+    return isLasting || isBlockedIn(before) ? copy : unblocked;
   }
 
   /** Returns the copy's new state if it counts already, and otherwise its previous record. */
@@ -82,6 +97,7 @@ export class ReplicationWatch {
     const slowChecks = this.#results.filter((result) =>
       result.some((one) => isSameCopy(one, copy) && isSlow(one)),
     ).length;
+    if (old?.state === copy.state && old.cause === copy.cause && hasSameLag(old, copy)) return old;
     if (isSlow(copy)) return slowChecks === CONFIRMATIONS ? copy : old;
     const mayRecur = copy.state === "current" && old !== undefined && isSlow(old) && slowChecks > 0;
     return mayRecur ? old : copy;
@@ -96,4 +112,9 @@ export class ReplicationWatch {
 
 function isSlow({ state }: Copy): boolean {
   return state === "lagging" || state === "failed";
+}
+
+function hasSameLag({ lag: before }: Copy, { lag }: Copy): boolean {
+  if (before === undefined || lag === undefined) return false;
+  return Math.abs(lag.amount - before.amount) <= before.amount * LAG_TOLERANCE;
 }

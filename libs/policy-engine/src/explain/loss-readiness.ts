@@ -72,7 +72,8 @@ function outcomeOf(loss: LossSet, simulator: LossSimulator, explainer: OutageExp
   const moves = recovery.moves.map((move) => ({ ...move, evidence }));
   const waitingFor = (node: NodeName): readonly ResourceId[] =>
     moves.map(({ resource }) => resource).filter((id) => simulator.ranOn(id, [node]));
-  const replication = replicationReadiness(copies, { nodes, moves, atMs });
+  const members = simulator.decision.state.nodes.map(({ name }) => name);
+  const replication = replicationReadiness(copies, { cib: input.cib, nodes, moves, members, atMs });
   const blocking = [
     ...fencings.flatMap(({ node, blockers }) =>
       blockers.map((one) => ({ ...one, resources: waitingFor(node) })),

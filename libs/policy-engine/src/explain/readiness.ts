@@ -68,6 +68,7 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
   const simulator = new LossSimulator(input);
   const { before, online, running, budget, lacks, down } = simulator;
   const explainer = simulator.explainer();
+  const machines = machinesOf(simulator);
   /** The reasons why a node without resources could not be fenced. */
   const unfenceable: Blocker[] = [];
 
@@ -88,7 +89,13 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
     // A device that switches the wrong machine also harms the resources of other nodes
     const affectedBy = ({ source }: Blocker): readonly ResourceId[] =>
       source === "wiring" && waiting.length === 0 ? running : waiting;
-    const replication = replicationReadiness(copies, { nodes: [node], moves, atMs: nowMs });
+    const replication = replicationReadiness(copies, {
+      cib,
+      nodes: [node],
+      moves,
+      members: machines,
+      atMs: nowMs,
+    });
     const blocking: readonly Obstacle[] = [
       ...quorum.map((one) => ({ ...one, resources: running })),
       ...fenceBlockers
@@ -119,7 +126,7 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
   const nodes = (input.only ?? [...new Set([...online, ...votes.present])].toSorted()).map(
     evaluate,
   );
-  const declared = new FailureDomains(cib, machinesOf(simulator));
+  const declared = new FailureDomains(cib, machines);
   const brief = simulator.explainer(DOMAINS_EFFORT_SHARE);
   const names = input.skipsDomains === true ? [] : declared.names;
   const domains = names

@@ -1,7 +1,14 @@
 /** Says whether replicated data would be current after the loss of some nodes. Pure. */
+import type { Cib } from "@quorate/cib";
 import type { NodeName, WallMs } from "@quorate/core";
-import { type Copy, blocksWork, groupBy, replicationFindings } from "@quorate/health";
-import type { Move } from "@quorate/scheduler";
+import {
+  type Copy,
+  blocksWork,
+  groupBy,
+  promotionStates,
+  replicationFindings,
+} from "@quorate/health";
+import { type DatabaseLoss, proofObstacles } from "./proof-readiness.ts";
 import type { NotChecked, Obstacle } from "./readiness-report.ts";
 
 export interface ReplicationReadiness {
@@ -13,8 +20,9 @@ export interface ReplicationReadiness {
 /** A faulty copy matters if it would be promoted, or if no better one would remain. */
 export function replicationReadiness(
   copies: readonly Copy[],
-  { nodes, moves, atMs }: { nodes: readonly NodeName[]; moves: readonly Move[]; atMs: WallMs },
+  { cib, ...loss }: DatabaseLoss & { readonly cib: Cib },
 ): ReplicationReadiness {
+  const { nodes, moves, atMs } = loss;
   const lost = copies.filter((one) => nodes.includes(one.node));
   const faults = lost.flatMap((own) => {
     const left = copies.filter(
@@ -38,8 +46,10 @@ export function replicationReadiness(
     remedy: "Wait until it has caught up, or repair its replication",
     evidence: { level: "checked", atMs },
   }));
+  const databases = lost.length === 0 ? [] : promotionStates(cib);
+  const unproven = proofObstacles(databases, loss);
   return {
-    obstacles: [...stale, ...whollyLost(copies, nodes, atMs)],
+    obstacles: [...stale, ...whollyLost(copies, nodes, atMs), ...unproven],
     isUnknown: faults.some(({ reason }) => reason === "failed"),
   };
 }

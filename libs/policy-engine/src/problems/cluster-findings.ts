@@ -10,6 +10,7 @@ import {
 import {
   type FenceTarget,
   type Finding,
+  blockedCommitFindings,
   blocksWork,
   configurationFindings,
   fencingSetupFindings,
@@ -47,7 +48,11 @@ export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Find
   const ofTargets = fenceTargets(replica)
     .flatMap((one) => [targetFinding(one, replica, wallMs), powerOnFinding(replica, one.node)])
     .filter((one) => one !== null);
-  const ofCopies = replicationFindings(recordedCopies(replica)).filter(blocksWork);
+  const copies = recordedCopies(replica);
+  const ofCopies = [
+    ...replicationFindings(copies).filter(blocksWork),
+    ...blockedCommitFindings(copies),
+  ];
   return [...known.get(cib)!.found, ...ofTargets, ...ofCopies, ...haltFindings(replica)];
 }
 

@@ -2,15 +2,16 @@
 import {
   COPY_STATES,
   type Copy,
+  LAG_UNITS,
   type RunningCopy,
   isSameCopy,
   parseList,
   runningCopies,
 } from "@quorate/health";
-import { type Replica, transientAttribute } from "@quorate/replica";
+import { type Replica, isPromotedOn, transientAttribute } from "@quorate/replica";
 import { privateName } from "./private-attributes.ts";
 
-/** The DC's attribute with the copies that are not current, as JSON. */
+/** The DC's attribute with the copies that are not current or are blocked, as JSON. */
 export const COPIES_ATTRIBUTE: string = privateName("quorate-replication");
 
 type Source = Pick<Replica, "cib" | "view">;
@@ -35,7 +36,18 @@ export function recordedCopies(replica: Source): readonly Copy[] {
     ({ state, cause }) => COPY_STATES.includes(state) && typeof cause === "string",
   );
   return running.map((copy) => {
-    const { state = "current", cause = "" } = recorded.find((one) => isSameCopy(one, copy)) ?? {};
-    return { resource: copy.resource, primitive: copy.primitive, node: copy.node, state, cause };
+    const { resource, primitive, node } = copy;
+    const found = recorded.find((one) => isSameCopy(one, copy));
+    const { state = "current", cause = "", lag, isBlocked } = found ?? {};
+    return {
+      resource,
+      primitive,
+      node,
+      state,
+      cause,
+      ...(lag && LAG_UNITS.includes(lag.unit) && Number.isFinite(lag.amount) && { lag }),
+      // The record outlasts a switchover until the next check
+      ...(isBlocked === true && isPromotedOn(cib, primitive, node) && { isBlocked }),
+    };
   });
 }

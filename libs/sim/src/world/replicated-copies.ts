@@ -9,8 +9,11 @@ import type { Machine } from "../machine.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { Network } from "./network.ts";
 
-/** A number is a lag in milliseconds. `older` is a node whose release has no check. */
-export type CopyFault = number | "resync" | "hang" | "no-login" | "older";
+/**
+ * A number is a lag in milliseconds. `older` is a node whose release has no check, and `blocked` a
+ * primary whose commits wait.
+ */
+export type CopyFault = number | "resync" | "hang" | "no-login" | "older" | "blocked";
 
 interface Surroundings {
   readonly queue: EventQueue;
@@ -41,8 +44,18 @@ export class ReplicatedCopies {
         const isPrimary = agents.promoted.has(id);
         if (fault === "no-login") return { kind: "unchecked", cause: "there is no login" };
         if (fault === "resync") return { kind: "read", isPrimary, dataFault: "it is resyncing" };
-        const time = String(Math.round(queue.nowMs - (isPrimary ? 0 : fault)));
-        return { kind: "read", isPrimary, position: { time } };
+        const time = String(
+          Math.round(queue.nowMs - (isPrimary || fault === "blocked" ? 0 : fault)),
+        );
+        const progress = { unit: "bytes", amount: time } as const;
+        const isBlocked = isPrimary && fault === "blocked";
+        return {
+          kind: "read",
+          isPrimary,
+          position: { time },
+          progress,
+          ...(isBlocked && { isBlocked }),
+        };
       };
       onAnswer(Object.fromEntries([...active].map((id) => [id, readingOf(id)])));
     });

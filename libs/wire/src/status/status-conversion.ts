@@ -58,6 +58,7 @@ export function clusterStatusToProto(status: ClusterStatus): ClusterStatusProto 
     timers: status.timers ?? null,
     twoNodes: status.twoNodes === undefined ? null : twoNodesToProto(status.twoNodes),
     inTransition: status.isInTransition === true,
+    replicaLags: status.replicaLags ?? [],
   };
 }
 
@@ -104,6 +105,7 @@ export function clusterStatusFromProto(
     ...(given.timers ? { timers: given.timers } : {}),
     ...(given.twoNodes ? { twoNodes: twoNodesFromProto(given.twoNodes) } : {}),
     ...(given.inTransition ? { isInTransition: true } : {}),
+    ...(given.replicaLags.length > 0 ? { replicaLags: given.replicaLags } : {}),
   };
 }
 

@@ -48,6 +48,8 @@ export interface ClusterStatus {
   readonly problems?: readonly Problem[];
   /** Everything that `quorate health` lists, worst first. Absent from nodes before 0.6.0. */
   readonly conditions?: readonly Condition[];
+  /** The database replicas that were not current at the DC's last check. Absent if there is none. */
+  readonly replicaLags?: readonly ReplicaLag[];
   /** Suggestions for the operator about conditions that do no harm at present. */
   readonly notes?: readonly string[];
   /**
@@ -176,6 +178,16 @@ export interface NodeLinkStatus {
 
 export type ResourceKind = "primitive" | "group" | "clone" | "bundle" | "unknown";
 export type ResourceRole = "Unknown" | "Stopped" | "Started" | "Unpromoted" | "Promoted";
+
+/** How far a replica is behind its primary. */
+export interface ReplicaLag {
+  readonly primitive: ResourceId;
+  readonly node: NodeName;
+  /** `bytes` or `transactions`. */
+  readonly unit: string;
+  /** Rounded to two digits. */
+  readonly amount: number;
+}
 
 /** A resource or clone instance (`<clone member>:<n>`), with its children. */
 export interface ResourceStatus {

@@ -63,6 +63,10 @@ const STATUS = fakeClusterStatus({
   dc: "n1",
   votes: { present: 2, expected: 3, needed: 2 },
   featureLevel: 4,
+  replicaLags: [
+    { primitive: "pg", node: "n2", unit: "bytes", amount: 1_200 },
+    { primitive: "maria", node: "n2", unit: "transactions", amount: 7 },
+  ],
   cibVersion: { adminEpoch: 0, epoch: 1, numUpdates: 0 },
   lastChange: { atMs: 1_766_000_000_500, by: null },
   nodes: [

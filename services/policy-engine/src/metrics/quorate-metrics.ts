@@ -49,6 +49,7 @@ export function quorateMetrics(source: QuorateSource): readonly MetricFamily[] {
     ...healthMetrics(status),
     ...linkMetrics(source),
     ...resourceMetrics(source),
+    ...replicationMetrics(status),
     ...failoverMetrics(source.outbox),
     ...fencingMetrics(source),
     ...twoNodeMetrics(status),
@@ -123,6 +124,25 @@ function resourceMetrics({ status, resourceCounts }: QuorateSource): readonly Me
       "quorate_resource_failures_total",
       "Failed operations of the resource since this policy-engine started",
       ids.map((resource) => [{ resource }, failures.get(resource) ?? 0]),
+    ),
+  ];
+}
+
+function replicationMetrics({ replicaLags = [] }: ClusterStatus): readonly MetricFamily[] {
+  const samples = (wanted: string) =>
+    replicaLags
+      .filter(({ unit }) => unit === wanted)
+      .map(({ primitive: resource, node, amount }) => [{ resource, node }, amount] as const);
+  return [
+    gauge(
+      "quorate_replication_lag_bytes",
+      "WAL that a PostgreSQL standby has not replayed; absent while it is current",
+      samples("bytes"),
+    ),
+    gauge(
+      "quorate_replication_lag_transactions",
+      "Transactions that a MariaDB replica has not applied; absent while it is current",
+      samples("transactions"),
     ),
   ];
 }

@@ -6,6 +6,7 @@ import {
   type Outlook,
   dueProbes,
   pendingOperations,
+  recordedCopies,
   healthOf,
 } from "@quorate/policy-engine";
 import {
@@ -135,6 +136,10 @@ export function clusterStatus(
     engine.electorate.voters.includes(name),
   );
   const twoNodes = twoNodesStatus({ engine, node, witnesses: witnesses() });
+  const replicaLags = (haveQuorum ? recordedCopies(replica) : []).flatMap(
+    ({ primitive, node: replicaNode, lag }) =>
+      lag ? { primitive, node: replicaNode, ...lag } : [],
+  );
   // The time runs only with quorum
   const secondsLeft = (name: NodeName): number =>
     Math.round((engine.liveness.of(name)?.leftMs ?? initialDeadTimeMs) / 1000);
@@ -184,6 +189,7 @@ export function clusterStatus(
     ...(engine.isInTransition ? { isInTransition: true } : {}),
     pendingNodes: outlook.awaited.map((name) => ({ node: name, secondsLeft: secondsLeft(name) })),
     ...(twoNodes === null ? {} : { twoNodes }),
+    ...(replicaLags.length > 0 ? { replicaLags } : {}),
   };
 }
 
