@@ -5,6 +5,7 @@ const TOOL_TESTS = [
   "bench/**/*",
   "chaos/*",
   "chaos-notify/*",
+  "proofs/*",
   "testbed/*",
   "twin/*",
   "workloads/*",
