@@ -11,7 +11,7 @@ const SERVERS =
   /^src\/(databases\/|systemd\/(watches|harmless-commands|database-steps)\/|systemd\/unit-resources\/definitions)/;
 /** Tests whose machines get the Debian package instead of the npm package. */
 const DEBIAN_PACKAGE =
-  /^src\/systemd\/(ansible|bus\/[\w-]+|debian-package|getting-started|two-nodes\/how-to)\.test\.ts$/;
+  /^src\/systemd\/(ansible|bus\/[\w-]+|database-steps\/upgrade|debian-package|getting-started|two-nodes\/how-to)\.test\.ts$/;
 /** Tests whose machines get the RPM. */
 const RPM = /^src\/systemd\/rpm\//;
 /** Tests that make a machine's wall clock jump. */
@@ -59,7 +59,7 @@ export function needsDebianPackage(file: string): boolean {
 
 /** True if the file installs the Debian package of the last release. */
 export function needsLastRelease(file: string): boolean {
-  return file === "src/systemd/bus/last-release.test.ts";
+  return /^src\/systemd\/(bus\/last-release|database-steps\/upgrade)\.test\.ts$/.test(file);
 }
 
 /** True if the file tests the folder of `npm run release`. */

@@ -36,7 +36,7 @@ export const SHARDS = {
   kernels: list("uml uml-kernel san nfs"),
   drbd: list("drbd-steps"),
   operations: list("administration nodes interfaces on-call console rolling loopback"),
-  upgrades: list("upgrade bus-upgrade"),
+  upgrades: list("upgrade bus-upgrade database-upgrade"),
   packages: list("bus bus-disk debian-servers containers rpm ansible guide"),
   publishing: list("release-folder apt-repository dnf-repository npm-package"),
   soak: list("more-bus more-fence-races more-unit-moves"),

@@ -408,7 +408,7 @@ const SYSTEM = [
       QUORATE_YEAR_GAP_MS: "30000",
     },
   },
-  machines("databases", "redis, PostgreSQL and MariaDB", 250, ["databases/*"]),
+  machines("databases", "redis, PostgreSQL and MariaDB", 900, ["databases/*"]),
   ownKernels("uml", "machines with a kernel of their own", 120, ["uml/machines/*"]),
   ownKernels("uml-kernel", "the OOM killer, and the report of a real panic", 300, ["uml/kernel"]),
   ownKernels("nfs", "NFS on a shared disk, and an older setup", 900, [
@@ -430,6 +430,9 @@ const SYSTEM = [
     ]),
     isRepetition: true,
   })),
+  machines("database-upgrade", "both databases of the last release are upgraded", 600, [
+    "systemd/database-steps/upgrade",
+  ]),
   machines("harmless-commands", "200 commands that must not disturb PostgreSQL", 300, [
     "systemd/harmless-commands/*",
   ]),

@@ -17,7 +17,7 @@ export interface SqlServer extends Omit<ReplicatedServer, "scores" | "lag"> {
 // Debian's wrapper in /usr/bin costs more CPU time than the query
 const PSQL = "/usr/lib/postgresql/*/bin/psql -qAt";
 const REMOTE_PSQL = `PGPASSWORD=secret PGCONNECT_TIMEOUT=1 ${PSQL} -h 10.77.0.100 -U app`;
-const LOCAL_PSQL = `env -C / runuser -u postgres -- ${PSQL} -d app`;
+export const LOCAL_PSQL: string = `env -C / runuser -u postgres -- ${PSQL} -d app`;
 const POSTMASTER = "$(head -n 1 /var/lib/postgresql/*/main/postmaster.pid)";
 const REPLAYER = `$(pgrep --parent "${POSTMASTER}" --full startup)`;
 

@@ -75,7 +75,7 @@ export async function awaitBacklog(
   }
 }
 
-async function awaitEvent(
+export async function awaitEvent(
   database: Database,
   filter: { readonly type: string; readonly node: string },
   cause: () => Promise<unknown>,

@@ -1,4 +1,4 @@
 import { MARIADB } from "../../databases/sql-servers.ts";
 import { testSteps } from "./run-steps.ts";
 
-testSteps(MARIADB, "switchover");
+testSteps(MARIADB, ["switchover", "events"]);

@@ -1,4 +1,4 @@
 import { POSTGRESQL } from "../../databases/sql-servers.ts";
 import { testSteps } from "./run-steps.ts";
 
-testSteps(POSTGRESQL, "rebalancing");
+testSteps(POSTGRESQL, ["rebalancing", "slots"]);

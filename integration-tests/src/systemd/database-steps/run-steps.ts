@@ -8,12 +8,11 @@ import { type Site, startSite } from "../../databases/database-cluster.ts";
 import { LIMIT_MS } from "../../databases/failover.ts";
 import type { SqlServer } from "../../databases/sql-servers.ts";
 import { measured } from "../../testbed/test-cluster.ts";
-import type { SystemdMachine } from "../machines/machine.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { shuffled } from "../year/plan.ts";
 import { type Step, type StepKind, drawSteps, formatStep, parseSteps } from "./plan.ts";
-import { awaitCommits, awaitSameRows, expectNoLoss } from "./rows.ts";
-import { type BusyDatabase, QUERY_MS, awaitReplication, report, setUpDatabase } from "./site.ts";
+import { expectRecovery, replicasOf } from "./recovery.ts";
+import { type BusyDatabase, QUERY_MS, report, setUpDatabase } from "./site.ts";
 import { STEPS } from "./steps.ts";
 
 const SEED = Number(process.env["QUORATE_TEST_SEED"] ?? 1);
@@ -26,8 +25,8 @@ const CLUSTER_STATE = `quorate status; quorate health; quorate events | tail -n 
 const NODE_LOGS = `journalctl --no-pager -o short-precise -n 60 -u quorate-executor -u 'rejoin-*'
   tail -n 30 /var/log/{mysql,postgresql}/*.{log,err} /var/lib/mysql/*.err`;
 
-/** `extra` is a step beside those that all servers share. */
-export function testSteps(server: SqlServer, extra: StepKind): void {
+/** `extra` has two steps beside those that all servers share. */
+export function testSteps(server: SqlServer, extra: readonly StepKind[]): void {
   const steps = CHOSEN_STEPS ? parseSteps(CHOSEN_STEPS) : drawSteps(SEED, extra);
   const title = CHOSEN_STEPS ? "the chosen steps" : `the steps of seed ${SEED}`;
   let site: Site;
@@ -42,7 +41,7 @@ export function testSteps(server: SqlServer, extra: StepKind): void {
     test(`loses no row and fences no running node in ${title}`, async () => {
       try {
         report(`following the manual on the machines in ${site.cluster.dir}`);
-        await runSteps(await setUpDatabase(site, server, DEPLOY_DIR), steps);
+        await runSteps(await setUpDatabase(site, server, { deployDir: DEPLOY_DIR }), steps);
       } catch (error) {
         report(`failed: ${reasonOf(error)}`);
         await printLogs(site);
@@ -66,23 +65,7 @@ async function runSteps(database: BusyDatabase, steps: readonly Step[]): Promise
   }
 }
 
-/** Returns the primary, once the client commits and all three copies have all rows. */
-async function expectRecovery(database: BusyDatabase): Promise<SystemdMachine> {
-  await awaitCommits(database);
-  // A loss often breaks the replication too, and should not be reported as a timeout
-  await expectNoLoss(database);
-  await awaitReplication(database);
-  const primary = await expectNoLoss(database);
-  for (const replica of replicasOf(database, primary))
-    await awaitSameRows(database, { primary, replica });
-  return primary;
-}
-
-function replicasOf({ cluster }: BusyDatabase, primary: SystemdMachine): readonly SystemdMachine[] {
-  return [...cluster.machines.values()].filter((one) => one !== primary);
-}
-
-async function printLogs({ cluster }: Site): Promise<void> {
+export async function printLogs({ cluster }: Site): Promise<void> {
   const machines = [...cluster.machines.values()];
   const state = await machines.find((one) => one.isOn())?.run(CLUSTER_STATE, QUERY_MS);
   report(`the cluster:\n${state?.stdout ?? "all machines are off"}`);

@@ -26,11 +26,11 @@ const POLL_MS = 500;
 const SHORTEN_COLD_START =
   "echo 'policyEngine: { initialDeadTimeMs: 15000 }' >>/etc/quorate/quorate.yaml";
 
-/** Follows the manual. `deployDir` replaces the installed agents and recipes first. */
+/** Follows the manual, or `recipe`. `deployDir` replaces the installed agents and recipes first. */
 export async function setUpDatabase(
   { cluster, workstation }: Site,
   server: SqlServer,
-  deployDir?: string,
+  { deployDir, recipe }: { readonly deployDir?: string | undefined; readonly recipe?: string } = {},
 ): Promise<BusyDatabase> {
   const database = { cluster, server };
   for (const machine of cluster.machines.values()) {
@@ -38,7 +38,7 @@ export async function setUpDatabase(
     if (deployDir !== undefined) await replaceAgents(machine, deployDir);
   }
   await cluster.machine("node1").must("quorate configure rsc_defaults resource-stickiness=100");
-  await followSection(server.section, cluster.machines);
+  await followSection(server.section, cluster.machines, { edit: (text) => recipe ?? text });
   const primary = await awaitReplication(database);
   if (server.createUser !== undefined) await primary.must(server.createUser, QUERY_MS);
   await waitFor(database, "the table", () => primary.must(server.client.prepare, QUERY_MS));

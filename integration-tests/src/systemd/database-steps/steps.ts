@@ -3,7 +3,6 @@
  * After the loss of one node the service must return without it; after more, it may wait.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Prng } from "@quorate/core";
 import { expect } from "vitest";
 import type { SystemdMachine } from "../machines/machine.ts";
 import { untilRun } from "../rolling/observe-run.ts";
@@ -18,29 +17,13 @@ import {
   resumeApply,
   unblockReplication,
 } from "./faults.ts";
+import { MANUAL_STEPS } from "./manual-steps.ts";
 import type { StepKind } from "./plan.ts";
 import { awaitCommits, expectNoLoss } from "./rows.ts";
-import {
-  type BusyDatabase,
-  awaitPromotable,
-  awaitReplication,
-  findPrimary,
-  instancesOf,
-  report,
-  waitFor,
-} from "./site.ts";
-
-/** The roles are those at the beginning of the step. */
-export interface Scene extends BusyDatabase {
-  readonly primary: SystemdMachine;
-  readonly replica: SystemdMachine;
-  readonly otherReplica: SystemdMachine;
-  readonly prng: Prng;
-}
+import { ELECTION_MS, type Scene, allowPromotion, switchOver } from "./scene.ts";
+import { awaitPromotable, awaitReplication, instancesOf, report, waitFor } from "./site.ts";
 
 const SHORT_DELAY_MS = 8_000;
-/** How long an incomplete set of servers gets to promote the wrong copy: over a monitor interval. */
-const ELECTION_MS = 20_000;
 const INTO_PROMOTION_MS_MAX = 500;
 const BALLAST_MS = 3_000;
 /** Longer than a replica's pause between two attempts to connect. */
@@ -66,17 +49,13 @@ export const STEPS: Readonly<Record<StepKind, (scene: Scene) => Promise<unknown>
   },
   "primary-kill": (scene) => killServer(scene, scene.primary),
   "replica-kill": (scene) => killServer(scene, scene.replica),
-  switchover: async (scene) => {
-    const { server, replica } = scene;
-    await awaitPromotable(scene, replica);
-    await replica.must(`quorate resource move ${server.clone} ${replica.name}`);
-    expect((await awaitReplication(scene)).name).toBe(replica.name);
-  },
+  switchover: switchOver,
   "rolling-reboot": async ({ cluster, replica }) => {
     await cluster.client(replica.name).startRun({ kind: "reboot", settleMs: 1_000, by: "test" });
     expect(await untilRun(cluster)).toMatchObject({ state: "completed", reason: "" });
   },
   rebalancing: rebalance,
+  ...MANUAL_STEPS,
 };
 
 async function loseNode(scene: Scene, machine: SystemdMachine): Promise<void> {
@@ -249,17 +228,6 @@ function exchange(
     await cutPower(leaving);
     await restorePower(returning);
   });
-}
-
-/** Returns the primary that appears within `limitMs`, if any. It must have every row. */
-async function allowPromotion(scene: Scene, limitMs: number): Promise<SystemdMachine | null> {
-  const endMs = performance.now() + limitMs;
-  const { primary } = await waitFor(scene, "the status", async () => {
-    const found = await findPrimary(scene);
-    return (found !== null || performance.now() > endMs) && { primary: found };
-  });
-  report(`  ${primary?.name ?? "no server"} was promoted`);
-  return primary && expectNoLoss(scene);
 }
 
 async function expectServiceWithout(scene: Scene, lost: SystemdMachine): Promise<void> {
