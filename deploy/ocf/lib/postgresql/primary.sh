@@ -50,7 +50,7 @@ read_primary_lineage() {
 
 # Prints how the data relates to the primary: follows, diverged, gap (the next WAL is gone), foreign
 # (it has another system identifier), or unknown (no primary answers, or the data cannot be read).
-# The optional arguments are the timeline and the end of the WAL, which the control file understates.
+# The optional arguments are the timeline and the end of the WAL: the control file understates it.
 compare_with_primary() (
   # The local facts come first: they might otherwise be newer than the primary's answer
   fields=$(as_owner "$bindir/pg_controldata" -D "$data") || exec echo unknown

@@ -110,7 +110,8 @@ is_ahead() {
 parse_reports() {
   local name place='[0-9] [1-9][0-9]{0,9}@[^ *?]+ (0|[1-9][0-9]{0,17})'
   for name in $running $node; do
-    [[ ${reports[$name]:-} =~ ^($place)\ ([01])(\ ($place))?$ && -z ${places[$name]:-} ]] || continue
+    [[ -z ${places[$name]:-} ]] || continue
+    [[ ${reports[$name]:-} =~ ^($place)\ ([01])(\ ($place))?$ ]] || continue
     places[$name]=${BASH_REMATCH[1]}
     [[ -z ${BASH_REMATCH[5]} ]] || forks[$name]=${BASH_REMATCH[5]}
     [[ ${BASH_REMATCH[3]} == 0 ]] || witnesses+=" $name"

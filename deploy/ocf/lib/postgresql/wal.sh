@@ -17,8 +17,8 @@ segment_start() {
 dump_wal() {
   local from
   printf -v from '%X/%X' $(($1 >> 32)) $(($1 & 0xFFFFFFFF))
-  limit_s=$WAL_SCAN_S as_owner "$bindir/pg_waldump" -p "${wal_dir:-$data/pg_wal}" -s "$from" "${@:2}" \
-    "$(segment_name "$1")" "$last_segment" 2>&1
+  limit_s=$WAL_SCAN_S as_owner "$bindir/pg_waldump" -p "${wal_dir:-$data/pg_wal}" -s "$from" \
+    "${@:2}" "$(segment_name "$1")" "$last_segment" 2>&1
 }
 
 # pg_waldump names the last valid record only if something invalid follows, so this adds an empty
