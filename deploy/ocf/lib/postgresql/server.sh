@@ -114,6 +114,20 @@ has_postmaster_ended() {
   [[ ! -e $data/postmaster.pid ]] || { [[ ! -e /proc/$postmaster/cwd ]] && ! find_postmaster; }
 }
 
+# True if one archive_command has run for ARCHIVE_S seconds, which may have begun before the stop.
+has_archive_command_hung() {
+  local id file stat now_s
+  IFS=. read -r now_s _ </proc/uptime
+  for id in $(list_processes); do
+    grep -qs '^postgres: .*archiver' "/proc/$id/cmdline" || continue
+    for file in $(grep -ls "^PPid:.$id\$" /proc/[0-9]*/status); do
+      stat=$(cat "${file%status}stat" 2>/dev/null) && read -ra stat <<<"${stat##*) }" &&
+        is_number "${stat[19]:-}" && ((now_s - stat[19] / 100 > ARCHIVE_S)) && return
+    done
+  done
+  return 1
+}
+
 # True if a shutdown has written and sent all WAL, and has archived none for ARCHIVE_S seconds.
 is_archiver_stuck() {
   local changed name
@@ -123,7 +137,7 @@ is_archiver_stuck() {
   if [[ $changed != "$archive_changed" ]]; then
     archive_changed=$changed archive_changed_s=$SECONDS
   fi
-  ((SECONDS >= archive_changed_s + ARCHIVE_S)) || return
+  ((SECONDS >= archive_changed_s + ARCHIVE_S)) || has_archive_command_hung || return
   [[ $(limit_s=$READ_S control 'Database cluster state') == 'shut down' ]] || return
   for name in $(list_processes); do ! grep -qs walsender "/proc/$name/cmdline" || return; done
   echo "No WAL was archived for $ARCHIVE_S s. The archive may have a gap: take a base backup" >&2
@@ -140,7 +154,7 @@ has_no_processes() {
 # A failed stop gets the node fenced, so a server that does not shut down in time is killed. The
 # next start replays the WAL, as after a power cut.
 stop_server() {
-  local signal archive_changed='' archive_changed_s=$SECONDS archive_check_s=$SECONDS
+  local signal archive_changed='' archive_changed_s=$SECONDS archive_check_s=$((SECONDS + 2))
   if find_postmaster; then
     kill -INT "$postmaster"
     await $((timeout_s * 2 / 3)) has_shut_down

@@ -90,24 +90,23 @@ finish_slots() {
 publish_slots() {
   local name list=${record[generation]}
   announce_own_slot
-  if uses_slots; then
-    read_slots || return
-    for name in $idle; do
-      if [[ $name == "$own_slot" ]] && ! contains "$peer_slots" "$name"; then
-        drop_slot "$name" "the primary does not stream from itself"
-      elif contains "$spent" "$name" && contains "$peer_slots" "$name"; then
-        drop_slot "$name" "it keeps too much WAL"
-      elif contains "$placeholders" "$name" && ! contains "$reserved" "$name"; then
-        ask_local -c "select pg_drop_replication_slot('$name'),
-          pg_create_physical_replication_slot('$name', true)" >/dev/null && reserved+=" $name"
-      fi
-    done
-    for name in $physical; do
-      if ! contains "$idle" "$name"; then list+=" $name+"; fi
-      if contains "$idle" "$name" && contains "$reserved" "$name"; then list+=" $name"; fi
-    done
-    finish_slots "" "$physical"
-  fi
+  uses_slots || return 0
+  read_slots || return
+  for name in $idle; do
+    if [[ $name == "$own_slot" ]] && ! contains "$peer_slots" "$name"; then
+      drop_slot "$name" "the primary does not stream from itself"
+    elif contains "$spent" "$name" && contains "$peer_slots" "$name"; then
+      drop_slot "$name" "it keeps too much WAL"
+    elif contains "$placeholders" "$name" && ! contains "$reserved" "$name"; then
+      ask_local -c "select pg_drop_replication_slot('$name'),
+        pg_create_physical_replication_slot('$name', true)" >/dev/null && reserved+=" $name"
+    fi
+  done
+  for name in $physical; do
+    if ! contains "$idle" "$name"; then list+=" $name+"; fi
+    if contains "$idle" "$name" && contains "$reserved" "$name"; then list+=" $name"; fi
+  done
+  finish_slots "" "$physical"
   private_attribute "$PRIMARY_SLOTS" --update "$list"
 }
 
