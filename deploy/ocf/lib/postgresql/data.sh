@@ -5,6 +5,7 @@ TAG='# quorate generation'
 # A pattern for the names of history files
 printf -v HISTORY '[0-9A-F]%.0s' {1..8}
 HISTORY+=.history
+known_history='' known_branches=' 1@0/0@0 '
 
 # control FIELD [DIRECTORY] prints a field of the control file
 control() {
@@ -78,8 +79,14 @@ read_branch() {
       timeline=$((0x${name%.history})) newest=$file
     fi
   done
-  branches=' 1@0/0@0 '
-  [[ -z $newest ]] || branches=$(lineage_of "$newest") || return
+  # The history of a timeline never changes
+  if [[ $newest != "$known_history" ]]; then
+    known_branches=' 1@0/0@0 '
+    [[ -z $newest ]] || known_branches=$(lineage_of "$newest") ||
+      { known_history=damaged && return 1; }
+    known_history=$newest
+  fi
+  branches=$known_branches
   branch=${branches% }
   branch=${branch##* }
 }

@@ -59,7 +59,8 @@ compare_with_primary() (
   read_branch || exec echo unknown
   ours=" "
   for file in "$data"/pg_wal/$HISTORY; do newest=$file; done
-  [[ ! -e $newest ]] || ours=$(lineage_of "$newest") || exec echo unknown
+  [[ ! -e $newest || $newest == "$known_history" ]] || ours=$(lineage_of "$newest") ||
+    exec echo unknown
 
   read_primary_lineage || exec echo unknown
   [[ $system == "$(field 'Database system identifier')" ]] || exec echo foreign

@@ -47,13 +47,18 @@ list_processes() {
 
 # Sets `postmaster` to its id. After a reboot, the id in the file may be another program's.
 find_postmaster() {
-  local name
+  is_postmaster "${postmaster:-}" && return
   postmaster=$(read_owned "$data/postmaster.pid" 2>/dev/null)
   postmaster=${postmaster%%$'\n'*}
-  is_number "$postmaster" && IFS= read -r name 2>/dev/null <"/proc/$postmaster/comm" &&
+  is_postmaster "$postmaster"
+}
+
+is_postmaster() {
+  local name
+  is_number "$1" && IFS= read -r name 2>/dev/null <"/proc/$1/comm" &&
     [[ $name == postgres || $name == postmaster ]] || return
   # Without CAP_SYS_PTRACE, only the owner can read the link
-  [[ /proc/$postmaster/cwd -ef $data ]] || as_owner test "/proc/$postmaster/cwd" -ef "$data"
+  [[ /proc/$1/cwd -ef $data ]] || as_owner test "/proc/$1/cwd" -ef "$data"
 }
 
 has_processes() {

@@ -39,17 +39,18 @@ admit() {
   end=$position
   # The rest is a part of a record
   if [[ $replay_wait == RecoveryRetrieveRetryInterval ]]; then end=$replayed; fi
-  [[ $(compare_with_primary "$timeline" "$end") == follows ]] && release && create_own_slot
+  [[ $(compare_with_primary "$timeline" "$end") == follows ]] && rewrite_overrides &&
+    create_own_slot
 } 8>"$lock.hold"
 
 is_ready_to_compare() {
-  is_held && find_postmaster || exit 0
+  find_postmaster || exit 0
   ask_primary IDENTIFY_SYSTEM "$1"
 }
 
 # A new primary acknowledges nothing until a standby connects, so this does not wait for a monitor.
 reconnect() {
-  read_primary || return
+  is_held && read_primary || return
   # A packet that is sent before the address has moved is repeated only after a second
   await 5 is_ready_to_compare 0.25 || await 15 is_ready_to_compare 4 || return
   await 2 admit || return
