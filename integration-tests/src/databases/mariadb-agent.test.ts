@@ -118,6 +118,11 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ["insert 3 101 101; insert 1 1 3; rejoin 2; crash 1; elect 3 2", "behind elected"],
     ["elect 3 2; rows 3; copy 3 errant", "behind elected\n1\n0-3-5"],
   ],
+  "a fresh copy removes an anonymous account that the primary lacks": [
+    SITE,
+    [`sql 3 "set sql_log_bin = 0; create user ''@elsewhere"; touch /run/db/3/data/quorate-recopy`],
+    [`rejoin 3; sql 3 "select count(*) from mysql.user where host = 'elsewhere'"`, "0"],
+  ],
   "a requested copy that fails leaves the replica connected": [
     SITE,
     ["sql 1 'create table app.m (n int) engine myisam'; touch /run/db/3/data/quorate-recopy"],

@@ -1,4 +1,4 @@
-/** Three MariaDB servers with one replication domain, as deploy/ocf/lib/mariadb/proof.pl sees them. */
+/** Models three MariaDB servers with one replication domain, for deploy/ocf/lib/mariadb. */
 import {
   type Election,
   type Model,

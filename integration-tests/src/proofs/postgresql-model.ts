@@ -1,4 +1,4 @@
-/** Three PostgreSQL servers, as docs/internals/postgresql-proof.md sees them. A position counts records. */
+/** Models the three servers of docs/internals/postgresql-proof.md. A position counts records. */
 import {
   type Election,
   type Model,
@@ -31,7 +31,7 @@ export interface Site {
   readonly history: Server;
   readonly isServing: boolean;
   readonly acknowledged: readonly string[];
-  /** What a server has acknowledged after a promotion by hand from the recorded branch. */
+  /** The branch and acknowledged WAL of a server promoted by hand from the recorded branch. */
   readonly manual: { readonly branch: string; readonly wal: readonly string[] } | null;
   /** Each history has at most one act by hand. */
   readonly mayMeddle: boolean;

@@ -42,7 +42,7 @@ sub is_clean_switchover {
         pause_ms($POLL_MS) if !defined $end;
     }
     # With a report, the cluster is about to promote a server of its own choice
-    return 0 if grep { ($_->{generation} // -1) == $record->{generation} } values %{ read_copies() };
+    return 0 if has_any_report($record);
     return contains(server_status()->{applied}, position_of($end), $record->{floor});
 }
 

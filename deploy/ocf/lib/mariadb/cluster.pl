@@ -55,6 +55,12 @@ sub publish_copy {
     set_attribute("$ID-" . ($suffix // 'copy'), $fields && format_fields($fields));
 }
 
+sub has_any_report {
+    my ($record) = @_;
+    my @copies = values %{ read_copies() };
+    return scalar grep { ($_->{generation} // -1) == $record->{generation} } @copies;
+}
+
 sub is_serving {
     my ($record, $copies) = @_;
     my $copy = $copies->{ $record->{primary} } // {};

@@ -19,7 +19,8 @@ sub are_events_configured {
     my $options = must_run(parameter('binary'), $config, '--print-defaults');
     my $is_on = 0;
     for (split ' ', "$options " . parameter('additional_parameters') =~ tr/'"//dr) {
-        my ($prefix, $value) = /^--(?:loose[-_])?(?:(\w+)[-_])?event[-_]scheduler(?:=(.*))?\z/ or next;
+        my ($prefix, $value) = /^--(?:loose[-_])?(?:(\w+)[-_])?event[-_]scheduler(?:=(.*))?\z/
+            or next;
         $is_on = ($prefix // 'enable') eq 'enable' && ($value // 'on') =~ /^(?:on|1|true)\z/i;
     }
     return $is_on;

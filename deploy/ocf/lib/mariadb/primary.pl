@@ -49,7 +49,7 @@ sub needs_generation {
     my ($record) = @_;
     return $record->{primary} ne local_node()
         || copy_state()->{elected} != $record->{generation}
-        || grep { ($_->{generation} // -1) == $record->{generation} } values %{ read_copies() };
+        || has_any_report($record);
 }
 
 sub start_generation {

@@ -52,8 +52,8 @@ sub reclone {
     return 1;
 }
 
-# One copy is replaced at a time, and the one with the fewest attempts comes first. Of two that claim
-# the turn together, at least one sees the other's claim.
+# One copy is replaced at a time, and the one with the fewest attempts comes first. Of two that
+# claim the turn together, at least one sees the other's claim.
 sub take_turn {
     my ($record, $attempts) = @_;
     my $is_ahead = sub {
@@ -121,7 +121,8 @@ sub replace_data {
     load('data');
     # The agent must still be able to log in if the job is interrupted here
     my $kept_users = join ', ', "'mariadb.sys'",
-        map { quoted(parameter("${_}_user")) } qw(replication test admin);
+        map { quoted($_) } grep { $_ ne '' }
+        map { parameter("${_}_user") } qw(replication test admin);
     query(join '; ', $unlogged, map {
         "delete from mysql.$_" . (/priv\z|^db\z|^roles/ ? " where user not in ($kept_users)" : '')
     } @SYSTEM_TABLES);

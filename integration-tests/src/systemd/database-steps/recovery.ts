@@ -1,11 +1,11 @@
-/** What must be true after each step. */
+/** Checks the rows, the replication and the verdicts after each step. */
 import type { SystemdMachine } from "../machines/machine.ts";
 import { awaitCommits, awaitSameRows, expectNoLoss } from "./rows.ts";
 import { type BusyDatabase, awaitReplication, waitFor } from "./site.ts";
 
 const DATABASE_CONDITIONS = /^(replication|promotion-unproven|copy-diverged|unused-slot)/;
 
-/** Returns the primary, once the client commits, all copies have all rows, and the verdicts say so. */
+/** Returns the primary, once the client commits, all copies have all rows, and no alarm is left. */
 export async function expectRecovery(database: BusyDatabase): Promise<SystemdMachine> {
   await awaitCommits(database);
   // A loss often breaks the replication too, and should not be reported as a timeout

@@ -1,4 +1,4 @@
-/** What a step gets, and the parts that several steps share. */
+/** The input of a step, and the actions that several steps share. */
 import type { Prng } from "@quorate/core";
 import { expect } from "vitest";
 import type { SystemdMachine } from "../machines/machine.ts";

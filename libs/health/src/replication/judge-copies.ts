@@ -20,7 +20,7 @@ export type CopyReading =
       readonly position?: Readonly<Record<string, string>>;
       /** How much of all changes it has applied, as a decimal number, also without a link. */
       readonly progress?: { readonly unit: LagUnit; readonly amount: string };
-      /** Set on a primary whose commits wait, because too few synchronous replicas are connected. */
+      /** Set on a primary whose commits wait, because it has too few synchronous replicas. */
       readonly isBlocked?: true;
       /** Set if it is meant to store nothing, as a diskless DRBD client. */
       readonly isClient?: true;

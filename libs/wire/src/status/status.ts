@@ -48,7 +48,7 @@ export interface ClusterStatus {
   readonly problems?: readonly Problem[];
   /** Everything that `quorate health` lists, worst first. Absent from nodes before 0.6.0. */
   readonly conditions?: readonly Condition[];
-  /** The database replicas that were not current at the DC's last check. Absent if there is none. */
+  /** The database replicas that were not current at the DC's last check, if any. */
   readonly replicaLags?: readonly ReplicaLag[];
   /** Suggestions for the operator about conditions that do no harm at present. */
   readonly notes?: readonly string[];
