@@ -11,7 +11,10 @@ const SOURCE = join(import.meta.dirname, "../../libs/policy-engine/src");
 /** The layers, from the lowest to the highest. */
 const LAYERS = [
   "io",
-  "state-queries",
+  "node-state",
+  "resource-state",
+  "fence-state",
+  "snapshot",
   "planning",
   "liveness",
   "device-checks",

@@ -117,6 +117,6 @@ export {
 } from "./preflight/prerequisites.ts";
 export type { Prerequisite } from "./preflight/prerequisites.ts";
 export { isLargeCluster } from "./large-cluster.ts";
-export { holdFinding, isHeldByUser, isHold } from "./rules/held-actions.ts";
+export { holdFinding, isHeldByUser, isHold } from "./rules/hold-findings.ts";
 export { powerLossFindings, unfencedWithoutPower } from "./rules/power-loss.ts";
 export { doubleMountWarnings, doubleMounts } from "./double-mounts/double-mounts.ts";

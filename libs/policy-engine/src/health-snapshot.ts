@@ -32,10 +32,10 @@ import type { Outlook } from "./explain/local-status-view.ts";
 import { secondsText } from "./liveness/format-seconds.ts";
 import { clusterFindings, fenceTargets } from "./problems/cluster-findings.ts";
 import type { DiskStall } from "./problems/disk-stalls.ts";
-import { recordedCopies } from "./state-queries/recorded-copies.ts";
-import { pauseText, waitingRestarts } from "./state-queries/restart-pause.ts";
-import { isClusterStopped } from "./state-queries/stopped-cluster.ts";
-import { unmonitoredServices } from "./state-queries/unmonitored-services.ts";
+import { recordedCopies } from "./resource-state/recorded-copies.ts";
+import { pauseText, waitingRestarts } from "./resource-state/restart-pause.ts";
+import { isClusterStopped } from "./node-state/stopped-cluster.ts";
+import { unmonitoredServices } from "./resource-state/unmonitored-services.ts";
 
 export interface NodeSnapshot {
   readonly engine: Engine;

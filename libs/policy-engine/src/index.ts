@@ -13,11 +13,11 @@ export { StaleOffTimer } from "./liveness/stale-off-timer.ts";
 export { FailureDates } from "./dc/transition/failure-dates.ts";
 export { DeviceRetries } from "./dc/fencing/device-retries.ts";
 export { UNFENCED_DEVICES_META, withImpliedUnfencing } from "./dc/fencing/implied-unfencing.ts";
-export { UNFENCED_DEVICES } from "./state-queries/unfencing-attributes.ts";
+export { UNFENCED_DEVICES } from "./fence-state/unfencing-attributes.ts";
 export { GatewayProbes } from "./dc/fencing/gateway-probes.ts";
 export { PowerChecks } from "./dc/fencing/query-suspect-power-state.ts";
 export { LastHeartbeats } from "./dc/fencing/watchdog-countdown.ts";
-export { exclusiveNodes } from "./state-queries/exclusive-nodes.ts";
+export { exclusiveNodes } from "./resource-state/exclusive-nodes.ts";
 export { UnresponsiveNodes } from "./dc/transition/unresponsive-nodes.ts";
 export { lastDeviceCheck } from "./device-checks/check-schedule.ts";
 export { fenceTestChanges } from "./device-checks/fence-test-results.ts";
@@ -88,16 +88,16 @@ export {
 } from "./requests/join-tokens.ts";
 export type { JoinToken, JoinTokens } from "./requests/join-tokens.ts";
 export { RosterPublisher } from "./member-list-publisher.ts";
-export { ExpectedPauses } from "./state-queries/expected-pause.ts";
-export { LEAVE_REQUEST, SYSTEM_SHUTDOWN, isAskedToLeave } from "./state-queries/leave-request.ts";
+export { ExpectedPauses } from "./node-state/expected-pause.ts";
+export { LEAVE_REQUEST, SYSTEM_SHUTDOWN, isAskedToLeave } from "./node-state/leave-request.ts";
 export { GRAPH_PASSES } from "./dc/transition/graph-passes.ts";
-export { fenceRequest, stoppedFenceRequest, whyNotFenced } from "./state-queries/manual-fencing.ts";
-export { privateName, withoutPrivateAttributes } from "./state-queries/private-attributes.ts";
+export { fenceRequest, stoppedFenceRequest, whyNotFenced } from "./fence-state/manual-fencing.ts";
+export { privateName, withoutPrivateAttributes } from "./node-state/private-attributes.ts";
 export { FenceOperation } from "./dc/fencing/fence-operation.ts";
 export { WatchdogCountdown } from "./dc/fencing/watchdog-countdown.ts";
 export { SbdFencing } from "./dc/fencing/sbd-fencing.ts";
-export { watchdogView } from "./state-queries/watchdog-reset-promise.ts";
-export type { NodeBoot } from "./state-queries/watchdog-reset-promise.ts";
+export { watchdogView } from "./node-state/watchdog-reset-promise.ts";
+export type { NodeBoot } from "./node-state/watchdog-reset-promise.ts";
 export { LeaseQuorum } from "./consensus/lease-quorum.ts";
 export { WatchdogQueries } from "./watchdog-query.ts";
 export type { WatchdogQueryLoop } from "./watchdog-query.ts";
@@ -113,7 +113,7 @@ export { ProxyHeartbeats } from "./local/proxy-heartbeats.ts";
 export { addedProblems, admitCibOperation, isLoggedAsPatch } from "./requests/cib-admission.ts";
 export { asReadNow, configurationText } from "./requests/full-cib-replacement.ts";
 export { twoNodeDefault } from "./requests/two-node-default.ts";
-export { RACE_DELAY_MS, nodeRaceDelays } from "./state-queries/race-head-start.ts";
+export { RACE_DELAY_MS, nodeRaceDelays } from "./fence-state/race-head-start.ts";
 export { raceDelayMs } from "./two-node/fence-race.ts";
 export { PeerVote } from "./two-node/peer-vote.ts";
 export { DeviceWatch } from "./two-node/device-watch.ts";
@@ -131,9 +131,9 @@ export { evaluateLoss, evaluateReadiness } from "./explain/readiness.ts";
 export type { ReadinessInput, Votes } from "./explain/readiness-input.ts";
 export { COPY_ANSWER_MS, createReplicationCheck } from "./background/replication-check.ts";
 export type { CopyReadings } from "./background/replication-check.ts";
-export { recordedCopies } from "./state-queries/recorded-copies.ts";
+export { recordedCopies } from "./resource-state/recorded-copies.ts";
 export { NODE_CHECK_ATTRIBUTE } from "./background/readiness-watch.ts";
-export { activeResources } from "./state-queries/active-resources.ts";
+export { activeResources } from "./resource-state/active-resources.ts";
 export {
   EVIDENCE_LEVELS,
   FENCE_STATES,
@@ -154,9 +154,9 @@ export type {
 } from "./explain/readiness-report.ts";
 export { alarmPorts } from "./alarm-ports.ts";
 export type { MissingRecipient } from "./background/recipient-coverage.ts";
-export { failedPeerFencings } from "./state-queries/failed-peer-fencings.ts";
-export { editableInput, schedulerInput } from "./state-queries/scheduler-input.ts";
-export { type PendingOperation, pendingOperations } from "./state-queries/pending-operations.ts";
+export { failedPeerFencings } from "./fence-state/failed-peer-fencings.ts";
+export { editableInput, schedulerInput } from "./snapshot/scheduler-input.ts";
+export { type PendingOperation, pendingOperations } from "./resource-state/pending-operations.ts";
 export { readinessWarnings } from "./preview/readiness-warnings.ts";
 export {
   nextRebalanceStep,
@@ -182,9 +182,9 @@ export type {
   CrashReportTarget,
   TargetResults,
 } from "./background/crash-report-sender.ts";
-export { isClusterStopped } from "./state-queries/stopped-cluster.ts";
-export { drillResults } from "./state-queries/drill-results.ts";
-export { drillLevels, fenceDrillRequest } from "./state-queries/drill-levels.ts";
+export { isClusterStopped } from "./node-state/stopped-cluster.ts";
+export { drillResults } from "./fence-state/drill-results.ts";
+export { drillLevels, fenceDrillRequest } from "./fence-state/drill-levels.ts";
 export type { TaskOrder, TaskResult } from "./background/node-tasks.ts";
 export { type ClusterSurvey, surveyCluster } from "./rolling/cluster-survey.ts";
 export { RUN_KIND_TABLE } from "./rolling/run-kinds.ts";
@@ -196,12 +196,12 @@ export type { PlanQuestion, PlannedMove, PlannedTurn, RunPlan } from "./rolling/
 export type { BackgroundPorts } from "./background/background-tasks.ts";
 export { drillReport } from "./rolling/drill-report.ts";
 export type { NodeDrills } from "./rolling/drill-report.ts";
-export { quarantineObstacles } from "./state-queries/quarantined-plugs.ts";
-export { workingPeers } from "./state-queries/working-peers.ts";
+export { quarantineObstacles } from "./fence-state/quarantined-plugs.ts";
+export { workingPeers } from "./node-state/working-peers.ts";
 export { dueProbes } from "./explain/due-probes.ts";
 export { type Plan, planTransition } from "./planning/plan-transition.ts";
 export { Grants } from "./dc/transition/grants.ts";
 export { explainWithHolds } from "./explain/explain-with-holds.ts";
 export { leaveHolds } from "./preview/leave-holds.ts";
-export { knownHolds, plannedHolds } from "./problems/held-actions.ts";
+export { knownHolds, plannedHolds } from "./problems/reported-holds.ts";
 export { Housekeeping } from "./io/housekeeping.ts";

@@ -8,7 +8,7 @@ import {
   knownBoots,
   watchdogNotice,
   watchdogView,
-} from "./state-queries/watchdog-reset-promise.ts";
+} from "./node-state/watchdog-reset-promise.ts";
 
 export interface WatchdogQuery {
   readonly requestId: string;

@@ -16,7 +16,7 @@ import {
 import { Engine } from "./engine.ts";
 import type { EngineEffect, EngineInput } from "./io/engine-io.ts";
 import { refusedConfirmation } from "./liveness/fence-confirmation-guard.ts";
-import { privateName } from "./state-queries/private-attributes.ts";
+import { privateName } from "./node-state/private-attributes.ts";
 
 const NAMES = ["n1", "n2", "n3"];
 const TICK_MS = 50;

@@ -7,7 +7,7 @@ import type { ClusterState } from "@quorate/scheduler";
 import { type Replica, configuredId } from "@quorate/replica";
 import { INTERLOCK_LEVEL } from "@quorate/core";
 import type { Recorded } from "../condition.ts";
-import { isHeldByUser, isHold } from "../rules/held-actions.ts";
+import { isHeldByUser, isHold } from "../rules/hold-findings.ts";
 import {
   type ResourceFamily,
   familyOf,

@@ -17,8 +17,8 @@ import type { Replica } from "@quorate/replica";
 import { type Outage, directAlarms } from "../problems/direct-alarms.ts";
 import type { DiskStall } from "../problems/disk-stalls.ts";
 import { ownProblems } from "../problems/store-problems-in-attributes.ts";
-import { isAskedToLeave } from "../state-queries/leave-request.ts";
-import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
+import { isAskedToLeave } from "../node-state/leave-request.ts";
+import { isClusterStopped } from "../node-state/stopped-cluster.ts";
 import { RECIPIENTS_PROBLEM } from "./recipient-coverage.ts";
 import type { TaskContext } from "./task-context.ts";
 

@@ -14,7 +14,7 @@ import {
 } from "@quorate/core";
 import { type Finding, finding } from "@quorate/health";
 import { type PeerReport, testLine } from "@quorate/membership";
-import { usesCrashReports } from "../state-queries/crash-reports-enabled.ts";
+import { usesCrashReports } from "../node-state/crash-reports-enabled.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import type { TaskContext } from "./task-context.ts";
 

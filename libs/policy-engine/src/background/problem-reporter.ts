@@ -33,11 +33,11 @@ import {
 import { ProblemDebounce } from "../problems/problem-debounce.ts";
 import { problemEvents } from "../problems/problem-events.ts";
 import { sharedDiskFindings } from "../problems/shared-disks.ts";
-import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
+import { isClusterStopped } from "../node-state/stopped-cluster.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
-import { lastingHolds, withHolds } from "../problems/held-actions.ts";
-import { schedulerInput } from "../state-queries/scheduler-input.ts";
+import { lastingHolds, withHolds } from "../problems/reported-holds.ts";
+import { schedulerInput } from "../snapshot/scheduler-input.ts";
 
 const OWN_TIMES = { beginMs: 2_000, endMs: 5_000 };
 /**

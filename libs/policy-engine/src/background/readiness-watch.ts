@@ -12,9 +12,9 @@ import {
   distinctObstacles,
   namesText,
 } from "../explain/readiness-report.ts";
-import { privateName } from "../state-queries/private-attributes.ts";
+import { privateName } from "../node-state/private-attributes.ts";
 import { isAtRest } from "../rolling/advance-run.ts";
-import { workingPeers } from "../state-queries/working-peers.ts";
+import { workingPeers } from "../node-state/working-peers.ts";
 import { type TaskContext, isDc } from "./task-context.ts";
 
 /** Evaluates the readiness outside the policy loop. Passes null if that failed. */

@@ -9,7 +9,7 @@ import {
   judgeCopies,
 } from "@quorate/health";
 import type { Replica } from "@quorate/replica";
-import { copiesOfMembers } from "../state-queries/recorded-copies.ts";
+import { copiesOfMembers } from "../resource-state/recorded-copies.ts";
 
 /** By primitive. */
 export type CopyReadings = Readonly<Record<ResourceId, CopyReading>>;

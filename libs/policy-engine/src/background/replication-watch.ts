@@ -4,7 +4,7 @@
  */
 import type { MonotonicMs } from "@quorate/core";
 import { type Copy, isSameCopy, parseList, worstFirst } from "@quorate/health";
-import { COPIES_ATTRIBUTE, copiesKey } from "../state-queries/recorded-copies.ts";
+import { COPIES_ATTRIBUTE, copiesKey } from "../resource-state/recorded-copies.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import type { CheckReplication } from "./replication-check.ts";
 import { type TaskContext, isDc } from "./task-context.ts";

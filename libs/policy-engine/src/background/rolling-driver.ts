@@ -10,10 +10,10 @@ import { advanceRun, isAtRest } from "../rolling/advance-run.ts";
 import type { ClusterSurvey } from "../rolling/cluster-survey.ts";
 import { SPARE_STEP, needsCurrentCopies } from "../rolling/common-phases.ts";
 import { unreachableNodes } from "../rolling/run-nodes.ts";
-import { copiesKey } from "../state-queries/recorded-copies.ts";
+import { copiesKey } from "../resource-state/recorded-copies.ts";
 import type { CheckReplication } from "./replication-check.ts";
 import { type TaskContext, isDc } from "./task-context.ts";
-import { schedulerInput } from "../state-queries/scheduler-input.ts";
+import { schedulerInput } from "../snapshot/scheduler-input.ts";
 
 /** Each port calls `onDone` once, with null if it failed. */
 export interface RollingPorts {

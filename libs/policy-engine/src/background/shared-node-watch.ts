@@ -7,7 +7,7 @@ import type { MonotonicMs } from "@quorate/core";
 import type { Finding } from "@quorate/health";
 import { isOpenRun } from "@quorate/replica";
 import { SERVER_AGENT } from "../preview/settled-layout.ts";
-import { schedulerInput } from "../state-queries/scheduler-input.ts";
+import { schedulerInput } from "../snapshot/scheduler-input.ts";
 import { type TaskContext, isDc } from "./task-context.ts";
 
 /** Runs `sharedNodeFindings` outside the policy loop. Passes null if that failed. */

@@ -6,7 +6,7 @@ import type { MembershipReport } from "@quorate/membership";
 import type { RaftStatus } from "@quorate/raft";
 import type { CommandOutcome } from "@quorate/replica";
 import type { CommandDraft } from "../io/request-command.ts";
-import type { RefusalSource } from "../problems/held-actions.ts";
+import type { RefusalSource } from "../problems/reported-holds.ts";
 
 /** The error with which a submitted command failed, or null if the command was applied. */
 export type SubmitError = CommandOutcome["error"];

@@ -11,8 +11,8 @@ import type { Command, Replica } from "@quorate/replica";
 import type { CommandCodec } from "../io/engine-io.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
 import type { LeasePacket, LeaseRequest } from "../io/packet.ts";
-import { isCaughtUpMember } from "../state-queries/two-node-mode.ts";
-import { watchdogView } from "../state-queries/watchdog-reset-promise.ts";
+import { isCaughtUpMember } from "../node-state/two-node-mode.ts";
+import { watchdogView } from "../node-state/watchdog-reset-promise.ts";
 import type { LocalStore } from "./local-store.ts";
 import type { RaftDriver } from "./raft-driver.ts";
 

@@ -8,7 +8,7 @@ import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
-import { leftRunning } from "../state-queries/stopped-nodes.ts";
+import { leftRunning } from "../node-state/stopped-nodes.ts";
 
 /**
  * The store that a packet's sender uses. `known`: the store in the member list. `copy`: a copy or

@@ -10,7 +10,7 @@ import type { LocalStore } from "./local-store.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
 import type { Replica } from "@quorate/replica";
 import type { StepOutput } from "../io/step-output.ts";
-import { isAskedToLeave } from "../state-queries/leave-request.ts";
+import { isAskedToLeave } from "../node-state/leave-request.ts";
 
 export interface RaftDriverOptions {
   readonly config: Pick<

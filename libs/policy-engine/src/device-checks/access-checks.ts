@@ -7,7 +7,7 @@ import type { BootId, WallMs } from "@quorate/core";
 import { type FenceDevice, canBeChecked, describeDevice } from "@quorate/fencing-gateway";
 import { type Replica, ownAlarm, transientAttribute } from "@quorate/replica";
 import { readState } from "@quorate/scheduler";
-import { NODE_UNFENCED, UNFENCED_DEVICES } from "../state-queries/unfencing-attributes.ts";
+import { NODE_UNFENCED, UNFENCED_DEVICES } from "../fence-state/unfencing-attributes.ts";
 import type { DeviceCheckCommand } from "./check-results.ts";
 import { type FenceTestStep, planFenceTest } from "./fence-test.ts";
 

@@ -18,7 +18,7 @@ import {
   parseDeviceCheck,
 } from "@quorate/fencing-gateway";
 import { type Command, type Replica, nodeState, transientAttributes } from "@quorate/replica";
-import { planQuery } from "../state-queries/fence-planning.ts";
+import { planQuery } from "../fence-state/fence-planning.ts";
 import {
   type CheckedNode,
   type DeviceCheckCommand,

@@ -9,7 +9,7 @@ import { DcFencing } from "../dc/fencing/dc-fencing.ts";
 import { lacksUnfencing, withImpliedUnfencing } from "../dc/fencing/implied-unfencing.ts";
 import { clusterFindings } from "../problems/cluster-findings.ts";
 import { admitCibOperation } from "../requests/cib-admission.ts";
-import { planQuery } from "../state-queries/fence-planning.ts";
+import { planQuery } from "../fence-state/fence-planning.ts";
 import { fakeTaskContext } from "../testbed/fake-task-context.ts";
 import { raceDelayMs, raceRole } from "../two-node/fence-race.ts";
 import { judgeFenceTest, planFenceTest, withoutUncovered } from "./fence-test.ts";

@@ -10,7 +10,7 @@ import {
   isFencingEnabled,
 } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
-import { planQuery } from "../state-queries/fence-planning.ts";
+import { planQuery } from "../fence-state/fence-planning.ts";
 import {
   type DeviceCheckCommand,
   failedChanges,

@@ -23,9 +23,9 @@ import {
 } from "@quorate/fencing-gateway";
 import { type FenceCheckResult, olderSbdStatus } from "@quorate/health";
 import { type Replica, isStartedOn } from "@quorate/replica";
-import { planQuery } from "../state-queries/fence-planning.ts";
-import { isIsolated } from "../state-queries/isolated-nodes.ts";
-import { witnessesIn } from "../state-queries/witnesses.ts";
+import { planQuery } from "../fence-state/fence-planning.ts";
+import { isIsolated } from "../fence-state/isolated-nodes.ts";
+import { witnessesIn } from "../node-state/witnesses.ts";
 
 export interface FenceTestStep {
   readonly target: NodeName;

@@ -16,7 +16,7 @@ import {
   peerFencingPlan,
 } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
-import { devicesInEffect } from "../state-queries/fence-planning.ts";
+import { devicesInEffect } from "../fence-state/fence-planning.ts";
 
 /** Returns one line for each node that would lose its fencing. */
 export function fencingLostByUpgrade(

@@ -2,7 +2,7 @@
 import { type Cib, attribute, child, clusterValue, descendants } from "@quorate/cib";
 import { allFenceDevices, readDeviceOptions } from "@quorate/fencing-gateway";
 import { asFreshCluster, fullNodes, schedule } from "@quorate/scheduler";
-import { RACE_DELAY_MS } from "../state-queries/race-head-start.ts";
+import { RACE_DELAY_MS } from "../fence-state/race-head-start.ts";
 import { withAgentAttributes } from "./agent-attributes.ts";
 import { type FailoverBudget, type NoticeSettings, failoverBudget } from "./failover-budget.ts";
 

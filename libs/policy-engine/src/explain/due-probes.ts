@@ -3,7 +3,7 @@
  */
 import { type Cib, attribute } from "@quorate/cib";
 import { type Replica, historyOf, isActive, isUnverified, nodeState } from "@quorate/replica";
-import type { PendingOperation } from "../state-queries/pending-operations.ts";
+import type { PendingOperation } from "../resource-state/pending-operations.ts";
 
 export function dueProbes(cib: Cib, { view }: Pick<Replica, "view">): readonly PendingOperation[] {
   return view.members.flatMap(({ node }) => {

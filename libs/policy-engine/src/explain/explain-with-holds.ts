@@ -8,7 +8,7 @@ import {
   publishedExplanation,
 } from "@quorate/scheduler";
 import { planTransition } from "../planning/plan-transition.ts";
-import { knownHolds } from "../problems/held-actions.ts";
+import { knownHolds } from "../problems/reported-holds.ts";
 
 export function explainWithHolds(
   cib: Cib,

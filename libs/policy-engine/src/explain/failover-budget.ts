@@ -26,9 +26,9 @@ import {
   peerFencingPlan,
 } from "@quorate/fencing-gateway";
 import type { Action, ActionId, Graph } from "@quorate/transition";
-import { deviceQueryTimeoutMs } from "../state-queries/device-query-timeout.ts";
-import { FENCING_PAUSE_MS_MAX } from "../state-queries/fence-planning.ts";
-import type { NodeRaceDelay } from "../state-queries/race-head-start.ts";
+import { deviceQueryTimeoutMs } from "../fence-state/device-query-timeout.ts";
+import { FENCING_PAUSE_MS_MAX } from "../fence-state/fence-planning.ts";
+import type { NodeRaceDelay } from "../fence-state/race-head-start.ts";
 import { type BudgetWarning, type FenceBudget, fencingBudgets } from "./fence-budget.ts";
 
 /** The failure detection settings from quorate.yaml. */

@@ -16,9 +16,9 @@ import {
 import type { FailoverFindings } from "@quorate/health";
 import type { FenceRecord } from "@quorate/replica";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
-import type { DrillResults } from "../state-queries/drill-results.ts";
-import { hasPowerPlug } from "../state-queries/quarantined-plugs.ts";
-import type { FailedFencings } from "../state-queries/failed-peer-fencings.ts";
+import type { DrillResults } from "../fence-state/drill-results.ts";
+import { hasPowerPlug } from "../fence-state/quarantined-plugs.ts";
+import type { FailedFencings } from "../fence-state/failed-peer-fencings.ts";
 import type { FailoverBudget } from "./failover-budget.ts";
 import { type Lack, mergedLacks } from "./machine-faults.ts";
 import type { Blocker, Evidence, FenceEvidence } from "./readiness-report.ts";

@@ -8,9 +8,9 @@ import type { NodeName } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { withResults } from "./uncommitted-results.ts";
-import { withoutFailedLeaving } from "../state-queries/leave-request.ts";
-import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
-import { withStoppedNodes } from "../state-queries/stopped-nodes.ts";
+import { withoutFailedLeaving } from "../node-state/leave-request.ts";
+import { withoutPrivateAttributes } from "../node-state/private-attributes.ts";
+import { withStoppedNodes } from "../node-state/stopped-nodes.ts";
 import { type Replica, changeNodeState, lastKnownCib, setNodeStatus } from "@quorate/replica";
 
 export interface Outlook {

@@ -14,8 +14,8 @@ import {
   schedule,
   simulateLoss,
 } from "@quorate/scheduler";
-import { RACE_DELAY_MS } from "../state-queries/race-head-start.ts";
-import { assumingLost } from "../state-queries/scheduler-input.ts";
+import { RACE_DELAY_MS } from "../fence-state/race-head-start.ts";
+import { assumingLost } from "../snapshot/scheduler-input.ts";
 import { cycleObstacles, downObstacles } from "./down-resources.ts";
 import { type FailoverBudget, failoverBudget, longestPathMs } from "./failover-budget.ts";
 import { type Lack, drilledLacks } from "./machine-faults.ts";

@@ -1,7 +1,7 @@
 /** The faults that nodes found in their own machines, and their wording for the readiness. Pure. */
-import { type MachineFault, groupBy } from "@quorate/health";
+import { type MachineFault } from "@quorate/health";
 import type { Placements } from "@quorate/scheduler";
-import type { DrillResults } from "../state-queries/drill-results.ts";
+import type { DrillResults } from "../fence-state/drill-results.ts";
 import { type Blocker, type Obstacle, namesText } from "./readiness-report.ts";
 
 /** Something that a node needs for some primitives but does not have, such as an agent. */
@@ -11,15 +11,15 @@ const NODES_MAX = 8;
 
 /** Names each cause once, with all nodes that have it. */
 export function mergedLacks(lacks: readonly Lack[]): readonly Omit<Blocker, "kind">[] {
-  return [...groupBy(lacks, ({ cause }) => cause)].map(([cause, same]) => {
+  return [...Map.groupBy(lacks, ({ cause }) => cause)].map(([cause, same]) => {
     const nodes = namesText([...new Set(same.map(({ node }) => node))].toSorted(), NODES_MAX);
-    const isDrilled = same[0].isDrilled === true;
+    const isDrilled = same[0]!.isDrilled === true;
     const atMs = Math.min(...same.map((lack) => lack.atMs));
     return {
       source: isDrilled ? "drill" : "machine",
       cause: `on ${nodes}: ${cause}`,
       fault: cause,
-      remedy: `On ${nodes}: ${same[0].remedy}`,
+      remedy: `On ${nodes}: ${same[0]!.remedy}`,
       evidence: { level: isDrilled ? "drilled" : "checked", atMs },
     };
   });

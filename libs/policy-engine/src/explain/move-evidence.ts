@@ -2,7 +2,7 @@
 import type { NodeName, ResourceId, WallMs } from "@quorate/core";
 import type { StartCheck } from "@quorate/health";
 import type { Move, Placements } from "@quorate/scheduler";
-import type { DrillResults } from "../state-queries/drill-results.ts";
+import type { DrillResults } from "../fence-state/drill-results.ts";
 import { type Evidence, type NotChecked, weakest } from "./readiness-report.ts";
 
 const NO_CHECK = "the node has not checked it";

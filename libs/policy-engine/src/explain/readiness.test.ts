@@ -3,7 +3,7 @@ import { DEVICE_CHECK_ATTRIBUTE, formatDeviceCheck } from "@quorate/fencing-gate
 import { type FenceRecord, changeNodeState, setNodeStatus } from "@quorate/replica";
 import { schedule, simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
 import { expect, test } from "vitest";
-import type { DrillResults } from "../state-queries/drill-results.ts";
+import type { DrillResults } from "../fence-state/drill-results.ts";
 import { budgetOf } from "./configured-budget.ts";
 import { obstaclesToSpare } from "./readiness-report.ts";
 import type { ReadinessInput } from "./readiness-input.ts";

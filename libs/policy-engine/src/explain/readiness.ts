@@ -7,7 +7,6 @@ import { type NodeName, type ResourceId, type Result, ok } from "@quorate/core";
 import {
   asynchronousWarnings,
   blocksWork,
-  groupBy,
   powerLossFindings,
   replicationFindings,
   unfencedWithoutPower,
@@ -152,7 +151,7 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
       .map(({ summary }) => summary),
     ...needlessWarnings(nodes),
     ...[...mergedLacks(spare), ...others].map(({ cause, remedy }) => `${cause}. ${remedy}`),
-    ...[...groupBy(doubts, ({ text }) => text)].map(
+    ...[...Map.groupBy(doubts, ({ text }) => text)].map(
       ([text, same]) => `on ${namesText(same.map(({ node }) => node))}: ${text}`,
     ),
     ...(input.pvfs2Warnings ?? []),

@@ -1,13 +1,7 @@
 /** Says whether replicated data would be current after the loss of some nodes. Pure. */
 import type { Cib } from "@quorate/cib";
 import type { NodeName, WallMs } from "@quorate/core";
-import {
-  type Copy,
-  blocksWork,
-  groupBy,
-  promotionStates,
-  replicationFindings,
-} from "@quorate/health";
+import { type Copy, blocksWork, promotionStates, replicationFindings } from "@quorate/health";
 import { type DatabaseLoss, proofObstacles } from "./proof-readiness.ts";
 import type { NotChecked, Obstacle } from "./readiness-report.ts";
 
@@ -61,9 +55,10 @@ function whollyLost(
   atMs: WallMs,
 ): readonly Obstacle[] {
   const stored = copies.filter(({ state }) => state !== "client");
-  return [...groupBy(stored, ({ primitive }) => primitive).values()]
+  return [...Map.groupBy(stored, ({ primitive }) => primitive).values()]
     .filter((same) => same.length > 1 && same.every(({ node }) => nodes.includes(node)))
-    .map(([{ resource, primitive }]) => ({
+    .map((same) => same[0]!)
+    .map(({ resource, primitive }) => ({
       kind: "replication",
       source: "status",
       resources: [resource],

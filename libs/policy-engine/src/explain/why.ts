@@ -9,7 +9,7 @@ import {
   configuredId,
   resourceIndex,
 } from "@quorate/replica";
-import { pauseText, waitingRestarts } from "../state-queries/restart-pause.ts";
+import { pauseText, waitingRestarts } from "../resource-state/restart-pause.ts";
 
 export interface Explanation {
   /** The text for display. */

@@ -26,8 +26,8 @@ import {
   drillLevels,
   drilledDevices,
   plugsText,
-} from "../state-queries/drill-levels.ts";
-import { hasPowerPlug } from "../state-queries/quarantined-plugs.ts";
+} from "../fence-state/drill-levels.ts";
+import { hasPowerPlug } from "../fence-state/quarantined-plugs.ts";
 import type { TwoNodeContext } from "../two-node/context.ts";
 import { LogEnd } from "../two-node/log-end.ts";
 import { DeviceReach } from "./device-reach.ts";

@@ -10,9 +10,9 @@ import { isFencingEnabled } from "@quorate/fencing-gateway";
 import type { Crash, MembershipReport, PeerReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 import type { LivenessRules } from "../io/engine-config.ts";
-import { usesCrashReports } from "../state-queries/crash-reports-enabled.ts";
-import { DrillTimer } from "../state-queries/drill-hold.ts";
-import { ExpectedPauses } from "../state-queries/expected-pause.ts";
+import { usesCrashReports } from "../node-state/crash-reports-enabled.ts";
+import { DrillTimer } from "../fence-state/drill-hold.ts";
+import { ExpectedPauses } from "../node-state/expected-pause.ts";
 import { LivenessClock } from "./liveness-clock.ts";
 import {
   type HoldReason,

@@ -7,7 +7,7 @@
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
-import { failedDrill, lagMsOf, laggingDevices } from "../state-queries/power-ons.ts";
+import { failedDrill, lagMsOf, laggingDevices } from "../fence-state/power-ons.ts";
 
 export class StaleOffTimer {
   readonly #replica: Replica;

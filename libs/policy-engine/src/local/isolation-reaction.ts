@@ -5,7 +5,7 @@
 import type { MonotonicMs } from "@quorate/core";
 import type { Replica, ViewMember } from "@quorate/replica";
 import type { EngineEffect } from "../io/engine-io.ts";
-import { isIsolated } from "../state-queries/isolated-nodes.ts";
+import { isIsolated } from "../fence-state/isolated-nodes.ts";
 
 /** The request repeats, because the executor may be down, or still starting a resource. */
 const REPEAT_MS = 1_000;

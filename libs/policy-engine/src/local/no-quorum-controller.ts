@@ -16,8 +16,8 @@ import { withResults } from "../explain/uncommitted-results.ts";
 import { NO_QUORUM_SESSION_PREFIX } from "@quorate/replica";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
 import { withUsersStoppedFirst } from "../planning/user-orderings.ts";
-import { withCloneCompletion } from "../state-queries/clone-completion.ts";
-import { tiedPrimitives } from "../state-queries/related-resources.ts";
+import { withCloneCompletion } from "../planning/clone-completion.ts";
+import { tiedPrimitives } from "../resource-state/related-resources.ts";
 import { SelfFencing } from "./self-fencing.ts";
 
 export interface NoQuorumConfig {

@@ -15,7 +15,7 @@ import {
   withFailedMonitor,
   withTransientAttributes,
 } from "@quorate/replica";
-import { pauseAfterMs } from "../state-queries/restart-pause.ts";
+import { pauseAfterMs } from "../resource-state/restart-pause.ts";
 
 /** Beyond this, the oldest results are forgotten. It exceeds what an executor can repeat. */
 const RESULTS_MAX = 4_096;

@@ -27,7 +27,7 @@ import { type ActionId, type Graph, Walk, type WalkEffect } from "@quorate/trans
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
 import type { EngineEffect } from "../io/engine-io.ts";
 import { withUsersStoppedFirst } from "../planning/user-orderings.ts";
-import { schedulerInput } from "../state-queries/scheduler-input.ts";
+import { schedulerInput } from "../snapshot/scheduler-input.ts";
 import { OutageHistory } from "./outage-history.ts";
 import { withHeldDisk } from "./restart-disk.ts";
 import { restartsIn } from "./restart-graph.ts";

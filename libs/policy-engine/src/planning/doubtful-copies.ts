@@ -4,14 +4,13 @@
  */
 import { type Cib, RECHECK_ATTRIBUTE, type XmlElement } from "@quorate/cib";
 import { BLOCKS_META, CONFIRMS_META, RECHECK_META, isProbe } from "@quorate/executor";
-import { groupBy } from "@quorate/health";
 import { type PossibleCopy, type Refusal, gainOf, usesOf } from "@quorate/interlock";
 import { operationDigest } from "@quorate/ocf";
 import { configuredId, resourceHistory } from "@quorate/replica";
 import { type Amendment, type Decision, unplannedStops } from "@quorate/scheduler";
 import { type Action, type Graph, withEdges } from "@quorate/transition";
 import { TIMEOUT_DEFAULT_MS, isLowering, isOperation } from "../io/action-to-operation.ts";
-import type { ListedCopy } from "../state-queries/possible-copies.ts";
+import type { ListedCopy } from "../snapshot/possible-copies.ts";
 
 /**
  * Returns the listed copies, without the stops that must wait. A stop under a user would restart
@@ -59,7 +58,7 @@ export function holdsBeside(
   hasRoom: (primitive: string) => boolean,
 ): readonly Amendment[] {
   if (doubts.length === 0) return [];
-  const gains = groupBy(gainsIn(graph), ({ resource }) => resource);
+  const gains = Map.groupBy(gainsIn(graph), ({ resource }) => resource);
   return doubts.flatMap(({ resource, node }): Amendment[] => {
     const own = gains.get(resource) ?? [];
     const reason = `it may also run on ${node}`;
@@ -129,7 +128,7 @@ export function withStopsOfHidden(decision: Decision, listed: readonly ListedCop
   const actions = graph.actions.map(
     (one) => replaced.get(one.id) ?? { ...one, after: one.after.filter((id) => !replaced.has(id)) },
   );
-  const changes = groupBy(
+  const changes = Map.groupBy(
     graph.actions.filter(isOperation).filter((one) => isLowering(one) || gainOf(one) !== null),
     ({ resource }) => resource,
   );

@@ -1,6 +1,5 @@
 /** Makes the stops and demotions of a graph keep the orders that a recent change has removed. */
 import type { XmlElement } from "@quorate/cib";
-import { groupBy } from "@quorate/health";
 import { type Role, formerUses, gainOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
 import {
@@ -21,7 +20,7 @@ export interface FormerEdge extends Edge {
 export function formerEdges({ actions }: Graph, configuration: XmlElement): readonly FormerEdge[] {
   const uses = [...formerUses(configuration).values()].flat();
   if (uses.length === 0) return [];
-  const lowerings = groupBy(actions.filter(isOperation).filter(isLowering), ({ resource }) =>
+  const lowerings = Map.groupBy(actions.filter(isOperation).filter(isLowering), ({ resource }) =>
     configuredId(resource),
   );
   const endsOf = (id: string, role: Role): readonly Action[] =>
@@ -96,7 +95,7 @@ function actionsBetween(
   const edges = [...earlier].flatMap((next) =>
     actions[next]!.after.map((first) => ({ first, next })),
   );
-  const from = groupBy(edges, ({ first }) => String(first));
+  const from = Map.groupBy(edges, ({ first }) => String(first));
   const found = new Set([start]);
   // The loop also visits the ids that it adds
   for (const id of found) for (const { next } of from.get(String(id)) ?? []) found.add(next);

@@ -12,7 +12,7 @@ import {
 } from "../../../scheduler/conformance/sketch-cib.ts";
 import { isOperation } from "../io/action-to-operation.ts";
 import { planTransition } from "./plan-transition.ts";
-import { SYSTEM_SHUTDOWN } from "../state-queries/leave-request.ts";
+import { SYSTEM_SHUTDOWN } from "../node-state/leave-request.ts";
 
 const [DISK, APP] = [primitive("disk"), primitive("app")];
 const UNMANAGED_DB = primitive("db", "is-managed=false");

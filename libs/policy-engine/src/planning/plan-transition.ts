@@ -7,8 +7,8 @@ import { type Cib, configurationOf } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { type Refusal, type Step, limitOf } from "@quorate/interlock";
 import { type Amendment, type Decision, schedule } from "@quorate/scheduler";
-import { isAtSystemShutdown } from "../state-queries/leave-request.ts";
-import { listedCopies } from "../state-queries/possible-copies.ts";
+import { isAtSystemShutdown } from "../node-state/leave-request.ts";
+import { listedCopies } from "../snapshot/possible-copies.ts";
 import {
   bansBesideUnseen,
   holdsBeside,

@@ -7,7 +7,7 @@ import type { NodeName, ResourceId } from "@quorate/core";
 import { type Refusal, usesOf } from "@quorate/interlock";
 import { changeNodeState, configuredId, historyOf, isActive, nodeState } from "@quorate/replica";
 import { withConstraint } from "@quorate/scheduler";
-import { topOf } from "../state-queries/related-resources.ts";
+import { topOf } from "../resource-state/related-resources.ts";
 
 const MARK = "quorate-unconfirmed";
 

@@ -1,7 +1,6 @@
 /** Orders each stop and demotion of a decision after those of its users on the same node. */
 import type { XmlElement } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
-import { groupBy } from "@quorate/health";
 import { Interlock, type PossibleCopy, type Role, type Step, gainOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
 import type { Decision } from "@quorate/scheduler";
@@ -114,7 +113,7 @@ function blockedSteps({ actions, state }: Decision, operationsOf: OperationsOf):
   const healthy = new Set(
     state.nodes.filter((one) => one.online && !one.unclean).map(({ name }) => name),
   );
-  const statesOf = groupBy(state.resources, ({ id }) => id);
+  const statesOf = Map.groupBy(state.resources, ({ id }) => id);
   return actions.flatMap(({ task: change, resource: id, from: node }) => {
     const [task, copy] = [ENDING_TASKS[change], statesOf.get(id)?.[0]];
     if (task === undefined || copy === undefined || node === null || !healthy.has(node)) return [];
@@ -177,7 +176,7 @@ function returnEdges(
 function byPrimitive<T extends { readonly resource: ResourceId }>(
   items: readonly T[],
 ): (resource: ResourceId) => readonly T[] {
-  const groups = groupBy(items, ({ resource }) => configuredId(resource));
+  const groups = Map.groupBy(items, ({ resource }) => configuredId(resource));
   return (resource) => groups.get(configuredId(resource)) ?? [];
 }
 

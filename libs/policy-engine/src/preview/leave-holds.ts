@@ -4,8 +4,8 @@ import type { NodeName } from "@quorate/core";
 import type { Finding } from "@quorate/health";
 import { changeNodeState, transientAttributes, withTransientAttributes } from "@quorate/replica";
 import { planTransition } from "../planning/plan-transition.ts";
-import { plannedHolds } from "../problems/held-actions.ts";
-import { LEAVE_REQUEST, SYSTEM_SHUTDOWN } from "../state-queries/leave-request.ts";
+import { plannedHolds } from "../problems/reported-holds.ts";
+import { LEAVE_REQUEST, SYSTEM_SHUTDOWN } from "../node-state/leave-request.ts";
 
 /** Returns the holds on the node after an ordinary request to leave. */
 export function leaveHolds(cib: Cib, nowMs: number, node: NodeName): readonly Finding[] {

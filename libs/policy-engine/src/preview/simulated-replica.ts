@@ -19,13 +19,13 @@ import {
   seedLedger,
 } from "@quorate/replica";
 import { type ResourceState, injectOperation, readState, simulateGraph } from "@quorate/scheduler";
-import { orderedAction } from "../state-queries/manual-fencing.ts";
-import { withStoppedNodes } from "../state-queries/stopped-nodes.ts";
-import { withDeleted } from "../state-queries/with-deleted.ts";
-import { withFormerOrders } from "../state-queries/with-former-orders.ts";
+import { orderedAction } from "../fence-state/manual-fencing.ts";
+import { withStoppedNodes } from "../node-state/stopped-nodes.ts";
+import { withDeleted } from "../snapshot/with-deleted.ts";
+import { withFormerOrders } from "../snapshot/with-former-orders.ts";
 import { formerOrderTexts } from "./former-order-texts.ts";
 import { type Plan, planTransition } from "../planning/plan-transition.ts";
-import { knownHolds } from "../problems/held-actions.ts";
+import { knownHolds } from "../problems/reported-holds.ts";
 
 interface SimulatedPlan extends Plan {
   /** Describes the stops that keep an order which the change removes. */

@@ -2,7 +2,7 @@
 import type { NodeName, ResourceId } from "@quorate/core";
 import { type Replica, configuredId, resourceIndex } from "@quorate/replica";
 import type { Action, ActionId, Graph } from "@quorate/transition";
-import { tiedTo, topOf } from "../state-queries/related-resources.ts";
+import { tiedTo, topOf } from "../resource-state/related-resources.ts";
 
 export interface WorkInProgress {
   readonly run: { readonly graph: Graph; readonly due: readonly Action[] } | null;

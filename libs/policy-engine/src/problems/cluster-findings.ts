@@ -26,14 +26,14 @@ import {
 import { type Replica, miswiringOfRun, runTitle } from "@quorate/replica";
 import { leaseBounds } from "@quorate/watchdog";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
-import { activeResources } from "../state-queries/active-resources.ts";
-import { planQuery } from "../state-queries/fence-planning.ts";
-import { isIsolated } from "../state-queries/isolated-nodes.ts";
-import { isAskedToLeave } from "../state-queries/leave-request.ts";
-import { isLatestEvent, unsettledPowerOns } from "../state-queries/power-ons.ts";
-import { quarantineGap } from "../state-queries/quarantined-plugs.ts";
-import { recordedCopies } from "../state-queries/recorded-copies.ts";
-import { witnessesIn } from "../state-queries/witnesses.ts";
+import { activeResources } from "../resource-state/active-resources.ts";
+import { planQuery } from "../fence-state/fence-planning.ts";
+import { isIsolated } from "../fence-state/isolated-nodes.ts";
+import { isAskedToLeave } from "../node-state/leave-request.ts";
+import { isLatestEvent, unsettledPowerOns } from "../fence-state/power-ons.ts";
+import { quarantineGap } from "../fence-state/quarantined-plugs.ts";
+import { recordedCopies } from "../resource-state/recorded-copies.ts";
+import { witnessesIn } from "../node-state/witnesses.ts";
 
 /** After the repair of a miswired plug, the halted drill raises an alert only if it is forgotten. */
 const RESUME_MS = 600_000;

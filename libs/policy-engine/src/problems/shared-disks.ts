@@ -2,10 +2,10 @@
  * Finds the file systems that two resources have mounted, although nothing declares them copies.
  */
 import { configurationOf } from "@quorate/cib";
-import { type Finding, distinct, finding, groupBy } from "@quorate/health";
+import { type Finding, distinct, finding } from "@quorate/health";
 import { uuidOf } from "@quorate/ocf";
 import { type Replica, allHolders, configuredId, resourceIndex } from "@quorate/replica";
-import { diskRuleOf, mountsOf } from "../state-queries/held-mounts.ts";
+import { diskRuleOf, mountsOf } from "../resource-state/held-mounts.ts";
 
 /** Leaves out lost nodes, whose mounts may be gone, and deleted resources, which may be renamed. */
 export function sharedDiskFindings(replica: Replica): readonly Finding[] {
@@ -14,7 +14,7 @@ export function sharedDiskFindings(replica: Replica): readonly Finding[] {
     .filter(({ resource }) => resourceIndex(replica).topOf.has(configuredId(resource)))
     .toSorted((a, b) => (`${a.resource} ${a.node}` < `${b.resource} ${b.node}` ? -1 : 1));
   const rule = diskRuleOf(replica, configurationOf(replica.cib.root));
-  const findings = [...groupBy(mounts, ({ disk }) => uuidOf(disk))].flatMap(([uuid, same]) =>
+  const findings = [...Map.groupBy(mounts, ({ disk }) => uuidOf(disk))].flatMap(([uuid, same]) =>
     same.flatMap((one, at) => {
       const other = same.slice(0, at).find((it) => rule.relationOf(one, it) !== "compatible");
       if (other === undefined) return [];

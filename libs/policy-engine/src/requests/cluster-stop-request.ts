@@ -4,7 +4,7 @@ import { CLUSTER_STOP_LEVEL } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { Command, Replica } from "@quorate/replica";
 import { mayStillRun } from "../consensus/peer-store-id-tracker.ts";
-import { LEAVE_REQUEST } from "../state-queries/leave-request.ts";
+import { LEAVE_REQUEST } from "../node-state/leave-request.ts";
 
 /**
  * Makes the current boot ids the text of the request. The log does not know the boots of nodes that

@@ -5,8 +5,8 @@
 import { clusterValue } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
-import { whyNotFenced } from "../state-queries/manual-fencing.ts";
-import { leftRunning } from "../state-queries/stopped-nodes.ts";
+import { whyNotFenced } from "../fence-state/manual-fencing.ts";
+import { leftRunning } from "../node-state/stopped-nodes.ts";
 
 const NAMED_MAX = 5;
 

@@ -11,7 +11,7 @@ import {
   placementsOf,
 } from "@quorate/scheduler";
 import { planTransition, type Plan } from "../planning/plan-transition.ts";
-import { knownHolds } from "../problems/held-actions.ts";
+import { knownHolds } from "../problems/reported-holds.ts";
 
 /** A top-level resource, other than a fence device. */
 export interface Service {

@@ -3,9 +3,9 @@
  * way to fence it, by the folder `fence-drill`. Afterwards services move to it: drill-moves.ts.
  */
 import type { DrillChange, FenceDrill } from "@quorate/replica";
-import { drillLevels, fenceDrillRequest } from "../state-queries/drill-levels.ts";
-import { devicesDigest } from "../state-queries/off-times.ts";
-import { quarantineObstacles } from "../state-queries/quarantined-plugs.ts";
+import { drillLevels, fenceDrillRequest } from "../fence-state/drill-levels.ts";
+import { devicesDigest } from "../fence-state/off-times.ts";
+import { quarantineObstacles } from "../fence-state/quarantined-plugs.ts";
 import { homeFacts, moveServices, unrecordedStarts } from "./drill-moves.ts";
 import type { RunKind, TurnContext, Verdict } from "./run-kind.ts";
 import { downNodes } from "./run-nodes.ts";

@@ -13,7 +13,7 @@ import {
   resourceIndex,
 } from "@quorate/replica";
 import { namesText } from "../explain/readiness-report.ts";
-import { definitionOf } from "../state-queries/drill-results.ts";
+import { definitionOf } from "../fence-state/drill-results.ts";
 import { type ClusterSurvey, missingInstances } from "./cluster-survey.ts";
 import type { TurnContext, Verdict } from "./run-kind.ts";
 

@@ -1,10 +1,10 @@
 /** For each node, what a drill would test and what the last one found. See drill_service.proto. */
 import type { NodeName, ResourceId, WallMs } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
-import { drillHoldMs, drillLevels, plugsText } from "../state-queries/drill-levels.ts";
-import { drillResults } from "../state-queries/drill-results.ts";
-import { devicesDigest } from "../state-queries/off-times.ts";
-import { quarantineGap } from "../state-queries/quarantined-plugs.ts";
+import { drillHoldMs, drillLevels, plugsText } from "../fence-state/drill-levels.ts";
+import { drillResults } from "../fence-state/drill-results.ts";
+import { devicesDigest } from "../fence-state/off-times.ts";
+import { quarantineGap } from "../fence-state/quarantined-plugs.ts";
 import type { ClusterSurvey } from "./cluster-survey.ts";
 import { homeFacts } from "./drill-moves.ts";
 import { workingNodes } from "./run-nodes.ts";

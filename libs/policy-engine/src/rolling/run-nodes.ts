@@ -3,8 +3,8 @@ import { isClusterStopRequested } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
-import { isAskedToLeave } from "../state-queries/leave-request.ts";
-import { witnessesIn } from "../state-queries/witnesses.ts";
+import { isAskedToLeave } from "../node-state/leave-request.ts";
+import { witnessesIn } from "../node-state/witnesses.ts";
 import { type ClusterSurvey, servingNodes } from "./cluster-survey.ts";
 
 /** Longer than the interval at which an idle policy-engine shows that it works. */

@@ -3,7 +3,7 @@ import { clusterValue } from "@quorate/cib";
 import type { Time } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { EngineEffect } from "../io/engine-io.ts";
-import { schedulerInput } from "../state-queries/scheduler-input.ts";
+import { schedulerInput } from "../snapshot/scheduler-input.ts";
 import { RestartController } from "../local/restart-controller.ts";
 import type { EngineParts } from "./engine-parts.ts";
 

@@ -17,7 +17,6 @@ import {
   type Operation,
   type OperationResult,
 } from "@quorate/executor";
-import { groupBy } from "@quorate/health";
 import { Interlock } from "@quorate/interlock";
 import { OCF_EXIT } from "@quorate/ocf";
 import {
@@ -35,7 +34,7 @@ import {
   releaseNode,
 } from "@quorate/replica";
 import { Grants } from "../dc/transition/grants.ts";
-import { diskRuleOf, mountsOf } from "../state-queries/held-mounts.ts";
+import { diskRuleOf, mountsOf } from "../resource-state/held-mounts.ts";
 
 export type Rule =
   | "the interlock is asked"
@@ -169,7 +168,7 @@ export class LedgerModel {
   #load({ holders, machines, committedTransition }: State): void {
     const replica = this.#replica;
     replica.ledger.holders.clear();
-    for (const [id, same] of groupBy(holders, ({ resource }) => resource))
+    for (const [id, same] of Map.groupBy(holders, ({ resource }) => resource))
       replica.ledger.holders.set(id, same);
     replica.transition = committedTransition;
     replica.outbox.length = 0;

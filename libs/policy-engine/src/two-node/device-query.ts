@@ -13,7 +13,7 @@ import {
   withSbdTarget,
 } from "@quorate/fencing-gateway";
 import { type Replica, activeOn } from "@quorate/replica";
-import { orderedAction } from "../state-queries/manual-fencing.ts";
+import { orderedAction } from "../fence-state/manual-fencing.ts";
 
 /** One step of a fencing level, such as a power supply. Any one of `devices` can perform it. */
 export interface DeviceQuery {

@@ -17,7 +17,7 @@ import {
 } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
 import type { Suspect } from "../liveness/liveness.ts";
-import { deviceQueryTimeoutMs } from "../state-queries/device-query-timeout.ts";
+import { deviceQueryTimeoutMs } from "../fence-state/device-query-timeout.ts";
 import { type DeviceQuery, deviceQueries } from "./device-query.ts";
 import type { Setback } from "./fence-race.ts";
 

@@ -3,7 +3,7 @@ import { type Command, type NodeRecord, applyCommand, createReplica } from "@quo
 import { expect, test } from "vitest";
 import { DcFencing } from "../dc/fencing/dc-fencing.ts";
 import type { StoredDistrust } from "../io/engine-io.ts";
-import { disprovedDevices } from "../state-queries/disproved-devices.ts";
+import { disprovedDevices } from "../fence-state/disproved-devices.ts";
 import type { TwoNodeContext } from "./context.ts";
 import { DistrustedDevices } from "./distrusted-devices.ts";
 

@@ -10,7 +10,7 @@ import {
   DISPROVED_ATTRIBUTE,
   disprovedDevices,
   disprovedDevicesText,
-} from "../state-queries/disproved-devices.ts";
+} from "../fence-state/disproved-devices.ts";
 import type { TwoNodeContext } from "./context.ts";
 
 type Report = Extract<Command, { readonly kind: "alarm" | "attribute" }>;

@@ -26,9 +26,9 @@ import {
   nodeState,
   resourceIndex,
 } from "@quorate/replica";
-import { type MeasuredOff, measuredOff } from "../state-queries/off-times.ts";
-import { isRecorded, lagMsOf, powerOnsBeforeBoot } from "../state-queries/power-ons.ts";
-import { type RaceConditions, headStartMs } from "../state-queries/race-head-start.ts";
+import { type MeasuredOff, measuredOff } from "../fence-state/off-times.ts";
+import { isRecorded, lagMsOf, powerOnsBeforeBoot } from "../fence-state/power-ons.ts";
+import { type RaceConditions, headStartMs } from "../fence-state/race-head-start.ts";
 
 /**
  * The pauses after consecutive failed fencings. The last value repeats, and is short because the

@@ -6,7 +6,7 @@ import { type Cib, attribute, makeCib } from "@quorate/cib";
 import type { NodeName, Time, WallMs } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 import type { DecisionInBrief } from "../io/effects.ts";
-import { assumingLost, schedulerInput } from "../state-queries/scheduler-input.ts";
+import { assumingLost, schedulerInput } from "../snapshot/scheduler-input.ts";
 import type { TwoNodeContext } from "./context.ts";
 
 /** The pause before a scheduler run that failed is repeated. */

@@ -1,7 +1,7 @@
 /** The log entries with which the survivor of two nodes records the loss of its peer. */
 import type { NodeName, WallMs } from "@quorate/core";
 import type { Command, MemberList, Replica } from "@quorate/replica";
-import type { NodeBoot } from "../state-queries/watchdog-reset-promise.ts";
+import type { NodeBoot } from "../node-state/watchdog-reset-promise.ts";
 
 export interface Loss {
   readonly self: NodeBoot;

@@ -13,7 +13,7 @@ import { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import type { DecisionInBrief } from "../io/effects.ts";
 import { secondsText } from "../liveness/format-seconds.ts";
 import type { Suspect } from "../liveness/liveness.ts";
-import { isCaughtUpMember } from "../state-queries/two-node-mode.ts";
+import { isCaughtUpMember } from "../node-state/two-node-mode.ts";
 import type { TwoNodeContext } from "./context.ts";
 import { DeviceWatch } from "./device-watch.ts";
 import type { DistrustedDevices } from "./distrusted-devices.ts";

@@ -24,11 +24,11 @@ import { withoutUnwatchedSbd } from "../dc/fencing/sbd-fencing.ts";
 import type { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import type { DcEffect } from "../io/effects.ts";
 import type { StepOutput } from "../io/step-output.ts";
-import { disprovedDevices } from "../state-queries/disproved-devices.ts";
-import { holdsFencing } from "../state-queries/drill-hold.ts";
-import { devicesInEffect } from "../state-queries/fence-planning.ts";
-import { orderedAction } from "../state-queries/manual-fencing.ts";
-import { hasPowerPlug, isQuarantined } from "../state-queries/quarantined-plugs.ts";
+import { disprovedDevices } from "../fence-state/disproved-devices.ts";
+import { holdsFencing } from "../fence-state/drill-hold.ts";
+import { devicesInEffect } from "../fence-state/fence-planning.ts";
+import { orderedAction } from "../fence-state/manual-fencing.ts";
+import { hasPowerPlug, isQuarantined } from "../fence-state/quarantined-plugs.ts";
 
 type Started = Extract<Command, { kind: "fenceStarted" }>;
 export type FenceEnded = Extract<Command, { kind: "fenceEnded" }>;

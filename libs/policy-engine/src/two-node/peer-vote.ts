@@ -10,7 +10,7 @@ import {
   hasCaughtUpMark,
   hasFenceIntent,
 } from "@quorate/replica";
-import { isAskedToLeave } from "../state-queries/leave-request.ts";
+import { isAskedToLeave } from "../node-state/leave-request.ts";
 import type { TwoNodeContext } from "./context.ts";
 import { awaitsSbdNotice } from "./peer-fencing.ts";
 

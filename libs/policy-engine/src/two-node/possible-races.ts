@@ -7,7 +7,7 @@
  */
 import { type LogIndex, type NodeName, RACE_DEADLINE_LEVEL } from "@quorate/core";
 import type { SilenceAllowance } from "../liveness/liveness.ts";
-import { isCaughtUpMember } from "../state-queries/two-node-mode.ts";
+import { isCaughtUpMember } from "../node-state/two-node-mode.ts";
 import type { TwoNodeContext } from "./context.ts";
 import { type Race, raceOf } from "./fence-race.ts";
 import { LogEnd } from "./log-end.ts";

@@ -2,7 +2,7 @@
  * Chooses when this node fences, so that it keeps clear of its peer in every race that the peer may
  * see (possible-races.ts). Source: docs/adr/0029-two-nodes.md, rule 3.
  */
-import type { RaceConditions } from "../state-queries/race-head-start.ts";
+import type { RaceConditions } from "../fence-state/race-head-start.ts";
 import { type Race, type Setback, raceDelayMs } from "./fence-race.ts";
 
 /** True if the peer may fence first, so that this node must wait. */

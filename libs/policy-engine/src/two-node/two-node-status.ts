@@ -2,8 +2,8 @@
 import type { NodeName } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 import { secondsText } from "../liveness/format-seconds.ts";
-import { holdsFencing } from "../state-queries/drill-hold.ts";
-import { quarantineGap } from "../state-queries/quarantined-plugs.ts";
+import { holdsFencing } from "../fence-state/drill-hold.ts";
+import { quarantineGap } from "../fence-state/quarantined-plugs.ts";
 import type { PeerFailoverProgress } from "./peer-failover.ts";
 
 /**

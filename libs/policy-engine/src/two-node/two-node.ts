@@ -10,7 +10,7 @@ import { membersOf } from "../consensus/member-identity.ts";
 import { removalNoticeFor } from "../consensus/recovered-state.ts";
 import type { Hello } from "../io/store-identity.ts";
 import { RecentContacts } from "../liveness/fence-confirmation-guard.ts";
-import { isCaughtUpMember, twoNodePeer } from "../state-queries/two-node-mode.ts";
+import { isCaughtUpMember, twoNodePeer } from "../node-state/two-node-mode.ts";
 import type { TwoNodeContext } from "./context.ts";
 import { DistrustedDevices } from "./distrusted-devices.ts";
 import { LogEnd } from "./log-end.ts";

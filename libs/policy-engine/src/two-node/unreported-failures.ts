@@ -5,7 +5,7 @@ import {
   FAILED_FENCINGS_ATTRIBUTE as name,
   type FailedFencings,
   failedFencingsText,
-} from "../state-queries/failed-peer-fencings.ts";
+} from "../fence-state/failed-peer-fencings.ts";
 import type { TwoNodeContext } from "./context.ts";
 
 /** The pause before a report is submitted again. It exceeds the timeout of a request. */

@@ -12,7 +12,7 @@ import {
 } from "@quorate/core";
 import { type Replica, transientAttribute } from "@quorate/replica";
 import type { Liveness, SilenceAllowance } from "../liveness/liveness.ts";
-import { holdsFencing } from "../state-queries/drill-hold.ts";
+import { holdsFencing } from "../fence-state/drill-hold.ts";
 
 interface Hold {
   readonly node: NodeName;

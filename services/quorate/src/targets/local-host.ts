@@ -37,7 +37,7 @@ import { doubleMounts } from "@quorate/health";
 import { sleep } from "@quorate/runtime/timer";
 import type { Target } from "./cib-target.ts";
 import { hasNode } from "./planned-by-command.ts";
-import { warnOfHolds } from "./held-actions.ts";
+import { warnOfHolds } from "./hold-warnings.ts";
 
 /** With `validates`, the agents of a running cluster validate the parameters that have changed. */
 export function localHost(

@@ -21,7 +21,7 @@ import { visibleLine } from "@quorate/terminal";
 import type { Finding } from "@quorate/health";
 import type { Target } from "./cib-target.ts";
 import { checkChanges, failureOf, localHost } from "./local-host.ts";
-import { warnOfHolds } from "./held-actions.ts";
+import { warnOfHolds } from "./hold-warnings.ts";
 
 export interface ChangeReport extends ChangeDetails {
   /** Null if nothing was stored. */

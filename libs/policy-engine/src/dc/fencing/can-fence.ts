@@ -3,7 +3,7 @@ import type { NodeName } from "@quorate/core";
 import { fencePlan, switchingLevels } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
 import { lastDeviceCheck } from "../../device-checks/check-schedule.ts";
-import { planQuery } from "../../state-queries/fence-planning.ts";
+import { planQuery } from "../../fence-state/fence-planning.ts";
 import { withoutUnwatchedSbd } from "./sbd-fencing.ts";
 import { withWatchdog } from "./watchdog-countdown.ts";
 

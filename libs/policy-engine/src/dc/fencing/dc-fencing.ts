@@ -15,10 +15,10 @@ import {
 } from "@quorate/fencing-gateway";
 import type { Command, FenceRecord, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
-import { disprovedDevices } from "../../state-queries/disproved-devices.ts";
-import { holdsFencing } from "../../state-queries/drill-hold.ts";
-import { FENCING_PAUSE_MS_MAX, planQuery } from "../../state-queries/fence-planning.ts";
-import { orderedAction } from "../../state-queries/manual-fencing.ts";
+import { disprovedDevices } from "../../fence-state/disproved-devices.ts";
+import { holdsFencing } from "../../fence-state/drill-hold.ts";
+import { FENCING_PAUSE_MS_MAX, planQuery } from "../../fence-state/fence-planning.ts";
+import { orderedAction } from "../../fence-state/manual-fencing.ts";
 import { cancelRequest, withdrawalRequest } from "./cancel-request.ts";
 import { type DcFencingContext, FenceOperation, type TargetStatus } from "./fence-operation.ts";
 import { GatewaySelection } from "./gateway-selection.ts";

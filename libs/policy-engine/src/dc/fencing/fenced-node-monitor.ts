@@ -7,7 +7,7 @@
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import { type Replica, hasFenceIntent } from "@quorate/replica";
-import { isIsolated } from "../../state-queries/isolated-nodes.ts";
+import { isIsolated } from "../../fence-state/isolated-nodes.ts";
 
 const STILL_RUNNING_MS = 3_000;
 

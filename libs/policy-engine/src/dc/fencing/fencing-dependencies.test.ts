@@ -10,7 +10,7 @@ import {
   applyCommand,
   createReplica,
 } from "@quorate/replica";
-import { LedgerAbsence } from "../../state-queries/ledger-absence.ts";
+import { LedgerAbsence } from "../../resource-state/ledger-absence.ts";
 import { withoutNeedlessFencing } from "./fencing-dependencies.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];

@@ -9,7 +9,7 @@
 import { clusterOption, parseBoolean } from "@quorate/cib";
 import type { Action, Graph } from "@quorate/transition";
 import type { Replica } from "@quorate/replica";
-import type { LedgerAbsence } from "../../state-queries/ledger-absence.ts";
+import type { LedgerAbsence } from "../../resource-state/ledger-absence.ts";
 
 const STARTING: ReadonlySet<string> = new Set(["start", "promote"]);
 

@@ -6,7 +6,7 @@
 import type { BootId, NodeName } from "@quorate/core";
 import { type FenceDevice, gatewaysFor, nodesAllowedFor } from "@quorate/fencing-gateway";
 import { type FenceRecord, type Replica, isStartedOn } from "@quorate/replica";
-import { laggingDevices } from "../../state-queries/power-ons.ts";
+import { laggingDevices } from "../../fence-state/power-ons.ts";
 
 /**
  * True if the node's gateway distrusts a stale "off", and can abort a power-on. Where the check is

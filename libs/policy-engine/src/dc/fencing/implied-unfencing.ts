@@ -17,7 +17,7 @@ import {
 import { md5Hex } from "@quorate/ocf";
 import { type Replica, historyOf, isActive, nodeState, transientAttribute } from "@quorate/replica";
 import type { Action, Graph } from "@quorate/transition";
-import { UNFENCED_DEVICES } from "../../state-queries/unfencing-attributes.ts";
+import { UNFENCED_DEVICES } from "../../fence-state/unfencing-attributes.ts";
 
 /** The meta attribute of a fence action that holds the next value of `UNFENCED_DEVICES`. */
 export const UNFENCED_DEVICES_META = "devices_unfenced";

@@ -11,7 +11,7 @@ import {
   switchingLevels,
 } from "@quorate/fencing-gateway";
 import type { OffTime } from "@quorate/replica";
-import { devicesDigest } from "../../state-queries/off-times.ts";
+import { devicesDigest } from "../../fence-state/off-times.ts";
 
 export class OffStopwatch {
   readonly #level: FenceLevel | undefined;

@@ -22,7 +22,7 @@ import {
 } from "@quorate/fencing-gateway";
 import type { Command, CommandOutcome, FenceRecord, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
-import { deviceQueryTimeoutMs } from "../../state-queries/device-query-timeout.ts";
+import { deviceQueryTimeoutMs } from "../../fence-state/device-query-timeout.ts";
 import {
   POWER_ONS_DOCUMENT,
   type PowerOn,
@@ -31,7 +31,7 @@ import {
   isLatestEvent,
   lagMsOf,
   unsettledPowerOns,
-} from "../../state-queries/power-ons.ts";
+} from "../../fence-state/power-ons.ts";
 import { cancelRequest } from "./cancel-request.ts";
 import { probeRequest } from "./gateway-probes.ts";
 import { GatewaySelection, type UpgradeCheck } from "./gateway-selection.ts";

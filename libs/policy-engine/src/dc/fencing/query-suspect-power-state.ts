@@ -17,7 +17,7 @@ import {
 import type { DcEffect } from "../../io/effects.ts";
 import type { Replica } from "@quorate/replica";
 import type { Suspect } from "../../liveness/liveness.ts";
-import { planQuery } from "../../state-queries/fence-planning.ts";
+import { planQuery } from "../../fence-state/fence-planning.ts";
 import { probeRequest } from "./gateway-probes.ts";
 import { GatewaySelection, type UpgradeCheck } from "./gateway-selection.ts";
 

@@ -9,8 +9,8 @@ import type { MembershipReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 import { readState } from "@quorate/scheduler";
 import type { DcEffect } from "../../io/effects.ts";
-import { schedulerInput } from "../../state-queries/scheduler-input.ts";
-import { leftRunning, stoppedNodeFencing } from "../../state-queries/stopped-nodes.ts";
+import { schedulerInput } from "../../snapshot/scheduler-input.ts";
+import { leftRunning, stoppedNodeFencing } from "../../node-state/stopped-nodes.ts";
 import {
   type PowerCheckContext,
   PowerChecks,

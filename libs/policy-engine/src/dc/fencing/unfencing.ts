@@ -25,8 +25,8 @@ import type { Action } from "@quorate/transition";
 import { type Command, type Replica, ownAlarm } from "@quorate/replica";
 import type { FenceCompletion } from "./dc-fencing.ts";
 import type { DcEffect } from "../../io/effects.ts";
-import { devicesInEffect } from "../../state-queries/fence-planning.ts";
-import { NODE_UNFENCED, UNFENCED_DEVICES } from "../../state-queries/unfencing-attributes.ts";
+import { devicesInEffect } from "../../fence-state/fence-planning.ts";
+import { NODE_UNFENCED, UNFENCED_DEVICES } from "../../fence-state/unfencing-attributes.ts";
 import { UNFENCED_DEVICES_META, hasUnfenced } from "./implied-unfencing.ts";
 import { RetryBackoff } from "./retry-backoff.ts";
 

@@ -5,13 +5,12 @@
 import type { XmlElement } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import { grantedDisk, isProbe } from "@quorate/executor";
-import { groupBy } from "@quorate/health";
 import { Interlock, type PossibleCopy, type Refusal, type Step, gainOf } from "@quorate/interlock";
 import { type Replica, configuredId, holdersOf, isLost, needsGrant } from "@quorate/replica";
 import type { Action, Graph } from "@quorate/transition";
 import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
-import { diskRuleOf, mountsOf } from "../../state-queries/held-mounts.ts";
-import { isAtSystemShutdown } from "../../state-queries/leave-request.ts";
+import { diskRuleOf, mountsOf } from "../../resource-state/held-mounts.ts";
+import { isAtSystemShutdown } from "../../node-state/leave-request.ts";
 import type { Grants } from "./grants.ts";
 import type { HolderProbes } from "./holder-probes.ts";
 
@@ -40,7 +39,7 @@ export class ActionGate {
   constructor(options: GateOptions) {
     const { replica, configuration, graph, grants, probes, inProgress } = options;
     this.#options = options;
-    this.#evidence = groupBy(
+    this.#evidence = Map.groupBy(
       graph.actions
         .filter(isOperation)
         .filter((one) => isLowering(one) || (isProbe(one) && !probes.isUnconfirmed(one))),

@@ -1,6 +1,6 @@
 /** Tells the DC when the stops of deleted resources have freed their users or successors. */
-import { type DeletionState, isAwaited, isStopping } from "../../state-queries/deleted-holders.ts";
-import { deletionProgress } from "../../state-queries/with-deleted.ts";
+import { type DeletionState, isAwaited, isStopping } from "../../snapshot/deleted-holders.ts";
+import { deletionProgress } from "../../snapshot/with-deleted.ts";
 
 export class DeletionWatch {
   readonly #replica: DeletionState;

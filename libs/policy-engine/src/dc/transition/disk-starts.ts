@@ -11,7 +11,7 @@ import { usesDisk, uuidOf } from "@quorate/ocf";
 import { type Replica, lastDisk } from "@quorate/replica";
 import { type ActionId, type Graph, withPredecessors, withoutActions } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
-import { diskRuleOf, mountsOf } from "../../state-queries/held-mounts.ts";
+import { diskRuleOf, mountsOf } from "../../resource-state/held-mounts.ts";
 import type { DiskRequest, DiskRequests } from "./disk-requests.ts";
 import type { Grants } from "./grants.ts";
 import type { HeldPlan } from "./hold-back.ts";

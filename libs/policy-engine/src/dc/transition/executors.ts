@@ -28,7 +28,7 @@ import {
 import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
 import type { DcConfig } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
-import { isAskedToLeave } from "../../state-queries/leave-request.ts";
+import { isAskedToLeave } from "../../node-state/leave-request.ts";
 import { resultsForLevel } from "./degraded-primary.ts";
 import {
   type CommandBody,

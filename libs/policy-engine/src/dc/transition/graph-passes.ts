@@ -5,9 +5,9 @@
  */
 import type { Refusal } from "@quorate/interlock";
 import type { Graph } from "@quorate/transition";
-import { withCloneCompletion } from "../../state-queries/clone-completion.ts";
-import { LedgerAbsence } from "../../state-queries/ledger-absence.ts";
-import { asScheduled } from "../../state-queries/with-deleted.ts";
+import { withCloneCompletion } from "../../planning/clone-completion.ts";
+import { LedgerAbsence } from "../../resource-state/ledger-absence.ts";
+import { asScheduled } from "../../snapshot/with-deleted.ts";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
 import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
 import { type Reconciled, decidesState, reconcile } from "./adopt-running-operations.ts";

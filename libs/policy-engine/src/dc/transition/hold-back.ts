@@ -2,7 +2,7 @@
 import type { ResourceId } from "@quorate/core";
 import { type Replica, configuredId } from "@quorate/replica";
 import { type Action, type Graph, withoutActions } from "@quorate/transition";
-import { tiedTo, topOf } from "../../state-queries/related-resources.ts";
+import { tiedTo, topOf } from "../../resource-state/related-resources.ts";
 import { withOptionalFollowers, withoutOptionalWaits } from "./optional-orders.ts";
 
 export interface HeldPlan {

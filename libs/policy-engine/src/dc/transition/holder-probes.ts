@@ -6,7 +6,6 @@
 import type { Cib, XmlElement } from "@quorate/cib";
 import type { MonotonicMs, NodeName, ResourceId } from "@quorate/core";
 import { type OperationResult, isProbe } from "@quorate/executor";
-import { groupBy } from "@quorate/health";
 import {
   type Holder,
   type Replica,
@@ -20,8 +19,8 @@ import {
 import type { Graph } from "@quorate/transition";
 import { isOperation } from "../../io/action-to-operation.ts";
 import { withMarksApplied } from "./operation-marks.ts";
-import { hiddenIn, withoutOutweighed } from "../../state-queries/possible-copies.ts";
-import { withProbeDue } from "../../state-queries/with-rechecks.ts";
+import { hiddenIn, withoutOutweighed } from "../../snapshot/possible-copies.ts";
+import { withProbeDue } from "../../snapshot/with-rechecks.ts";
 import { withUnconfirmed } from "../../planning/unconfirmed-copies.ts";
 
 type Place = Pick<Holder, "resource" | "node">;
@@ -134,7 +133,7 @@ export class HolderProbes {
           changeNodeState(cib, node, (state) => changeResourceHistory(state, resource, marked)),
         judged,
       );
-    return [...groupBy(this.#current("unconfirmed"), ({ node }) => node)].reduce(
+    return [...Map.groupBy(this.#current("unconfirmed"), ({ node }) => node)].reduce(
       (cib, [node, doubts]) =>
         withUnconfirmed(
           cib,

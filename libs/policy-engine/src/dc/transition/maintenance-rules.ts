@@ -6,7 +6,7 @@ import { type Cib, configurationOf } from "@quorate/cib";
 import type { NodeName, ResourceId, WallMs } from "@quorate/core";
 import { type Rechecks, maintenanceSettings } from "@quorate/replica";
 import { readState } from "@quorate/scheduler";
-import { withRechecks } from "../../state-queries/with-rechecks.ts";
+import { withRechecks } from "../../snapshot/with-rechecks.ts";
 
 interface Unmanaged {
   readonly primitives: ReadonlySet<ResourceId>;

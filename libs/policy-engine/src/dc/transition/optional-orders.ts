@@ -6,8 +6,8 @@
 import type { ResourceId } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 import type { Action, ActionId, Graph } from "@quorate/transition";
-import type { LedgerAbsence } from "../../state-queries/ledger-absence.ts";
-import { linkedSets, tiedSets, tiedTo, topOf } from "../../state-queries/related-resources.ts";
+import type { LedgerAbsence } from "../../resource-state/ledger-absence.ts";
+import { linkedSets, tiedSets, tiedTo, topOf } from "../../resource-state/related-resources.ts";
 
 type Held = ReadonlySet<ResourceId>;
 type EdgeTest = (first: Action, next: Action) => boolean;

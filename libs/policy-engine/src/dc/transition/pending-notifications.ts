@@ -9,7 +9,7 @@ import type { Action, ActionId, Graph } from "@quorate/transition";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import type { Reconciled } from "./adopt-running-operations.ts";
 import type { Replica } from "@quorate/replica";
-import { tiedTo, topOf } from "../../state-queries/related-resources.ts";
+import { tiedTo, topOf } from "../../resource-state/related-resources.ts";
 
 interface PendingChange {
   readonly clone: ResourceId;

@@ -12,7 +12,7 @@ import {
 } from "@quorate/core";
 import { changesState } from "@quorate/executor";
 import { type Command, type Replica, transientAttribute } from "@quorate/replica";
-import { PENDING_ATTRIBUTE, pendingText } from "../../state-queries/pending-operations.ts";
+import { PENDING_ATTRIBUTE, pendingText } from "../../resource-state/pending-operations.ts";
 import type { OpenOperation } from "./in-flight-operations.ts";
 
 const SCAN_MS = 250;

@@ -3,7 +3,7 @@ import type { Cib } from "@quorate/cib";
 import type { SessionId, Time } from "@quorate/core";
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
 import { ownAlarm } from "@quorate/replica";
-import { nextDateSpecCheck } from "../../state-queries/rule-times.ts";
+import { nextDateSpecCheck } from "../../snapshot/rule-times.ts";
 
 const UNDECIDED_PAUSE_MS = 10_000;
 /**

@@ -6,7 +6,7 @@ import type { LogIndex, ResourceId } from "@quorate/core";
 import { type Replica, type Settled, configuredId } from "@quorate/replica";
 import type { Action } from "@quorate/transition";
 import type { DecisionInBrief } from "../../io/effects.ts";
-import { topOf } from "../../state-queries/related-resources.ts";
+import { topOf } from "../../resource-state/related-resources.ts";
 import type { AdaptedPlan } from "./graph-passes.ts";
 
 export class Settlement {

@@ -14,7 +14,7 @@ import {
   type DeletionState,
   possibleNewNames,
   waitingSuccessors,
-} from "../../state-queries/deleted-holders.ts";
+} from "../../snapshot/deleted-holders.ts";
 import { type HeldPlan, strandedPrimitives } from "./hold-back.ts";
 
 export function withoutWaitingSuccessors(

@@ -8,7 +8,7 @@ import { Interlock, type Refusal } from "@quorate/interlock";
 import { type Replica, isLost, needsGrant } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import { isOperation } from "../../io/action-to-operation.ts";
-import { affectedByHolders } from "../../state-queries/ledger-absence.ts";
+import { affectedByHolders } from "../../resource-state/ledger-absence.ts";
 import type { Grants } from "./grants.ts";
 import { type HeldPlan, holdBack } from "./hold-back.ts";
 

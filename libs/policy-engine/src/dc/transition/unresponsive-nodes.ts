@@ -23,8 +23,8 @@ import {
   resourceIndex,
 } from "@quorate/replica";
 import { isOperation } from "../../io/action-to-operation.ts";
-import { exclusiveNodes } from "../../state-queries/exclusive-nodes.ts";
-import { isSingle, topOf } from "../../state-queries/related-resources.ts";
+import { exclusiveNodes } from "../../resource-state/exclusive-nodes.ts";
+import { isSingle, topOf } from "../../resource-state/related-resources.ts";
 import { type HeldPlan, holdBack } from "./hold-back.ts";
 
 export class UnresponsiveNodes {

@@ -9,7 +9,7 @@ import type { NodeName, ResourceId } from "@quorate/core";
 import { CONFIRMS_META, type OperationResult, isProbe } from "@quorate/executor";
 import { type Replica, historiesOf, historyOf, mayBeActive, nodeState } from "@quorate/replica";
 import { type Action, type ActionId, type Graph, withPredecessors } from "@quorate/transition";
-import { mandatorySets, tiedSets, topOf } from "../../state-queries/related-resources.ts";
+import { mandatorySets, tiedSets, topOf } from "../../resource-state/related-resources.ts";
 import { recoveredResources } from "./recovered-resources.ts";
 
 const NOT_RUNNING = 7;

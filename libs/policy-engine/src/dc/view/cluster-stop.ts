@@ -17,8 +17,8 @@ import { type Replica, hasFenceIntent, votersOf } from "@quorate/replica";
 import { readState } from "@quorate/scheduler";
 import type { DcEffect } from "../../io/effects.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
-import { isKeptOut } from "../../state-queries/leave-request.ts";
-import { isClusterStopped } from "../../state-queries/stopped-cluster.ts";
+import { isKeptOut } from "../../node-state/leave-request.ts";
+import { isClusterStopped } from "../../node-state/stopped-cluster.ts";
 import type { Executors } from "../transition/executors.ts";
 import type { ViewProposal } from "./view-policy.ts";
 

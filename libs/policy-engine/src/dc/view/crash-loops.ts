@@ -14,8 +14,8 @@ import { unconfirmedIn } from "../../planning/unconfirmed-copies.ts";
 import {
   CRASH_LOOP_REASON,
   hasCrashLoopLossWithinHour,
-} from "../../state-queries/crash-loop-losses.ts";
-import { assumingLost } from "../../state-queries/scheduler-input.ts";
+} from "../../node-state/crash-loop-losses.ts";
+import { assumingLost } from "../../snapshot/scheduler-input.ts";
 import { canFence } from "../fencing/can-fence.ts";
 import type { ExecutorLink } from "../transition/executor-link.ts";
 import { Grants } from "../transition/grants.ts";

@@ -25,7 +25,7 @@ import type { DcEffect } from "../../io/effects.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
 import { isApart } from "../../liveness/peer-symptoms.ts";
-import { isAskedToLeave, isKeptOut } from "../../state-queries/leave-request.ts";
+import { isAskedToLeave, isKeptOut } from "../../node-state/leave-request.ts";
 import { bridgesTo, mayBeReached, reachedNote, unreachedNote } from "./unreachable-executors.ts";
 
 /** The time allowed for the next leader to take over, and for a log entry to be applied. */

@@ -5,7 +5,7 @@ import type { LostNode } from "@quorate/replica";
 import type { ViewRules } from "../../io/engine-config.ts";
 import { secondsText } from "../../liveness/format-seconds.ts";
 import type { Suspect } from "../../liveness/liveness.ts";
-import { CRASH_LOOP_REASON } from "../../state-queries/crash-loop-losses.ts";
+import { CRASH_LOOP_REASON } from "../../node-state/crash-loop-losses.ts";
 
 export interface LossEvidence {
   readonly suspect: Suspect;

@@ -8,7 +8,7 @@ import type { Authority, BootId, MonotonicMs, NodeName } from "@quorate/core";
 import type { ExecutorReply } from "@quorate/executor";
 import type { LostNode, Replica, ViewMember } from "@quorate/replica";
 import type { OutgoingRequest } from "../../io/effects.ts";
-import { isForCrashLoop } from "../../state-queries/crash-loop-losses.ts";
+import { isForCrashLoop } from "../../node-state/crash-loop-losses.ts";
 import { ExecutorLink } from "../transition/executor-link.ts";
 
 export class Readmission {

@@ -8,7 +8,7 @@ import type { MembershipReport } from "@quorate/membership";
 import type { Command, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import type { Liveness, Suspect } from "../../liveness/liveness.ts";
-import { holdsFencing } from "../../state-queries/drill-hold.ts";
+import { holdsFencing } from "../../fence-state/drill-hold.ts";
 import { PowerChecks, type RecentChecks } from "../fencing/query-suspect-power-state.ts";
 import type { UpgradeCheck } from "../fencing/gateway-selection.ts";
 import { UnresponsiveNodes } from "../transition/unresponsive-nodes.ts";

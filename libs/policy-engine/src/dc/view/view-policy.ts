@@ -16,7 +16,7 @@ import { mayStillRun } from "../../consensus/peer-store-id-tracker.ts";
 import { mayBeAnother } from "../../consensus/recovered-state.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
-import { isKeptOut } from "../../state-queries/leave-request.ts";
+import { isKeptOut } from "../../node-state/leave-request.ts";
 import { describeLoss } from "./loss-reason.ts";
 
 export interface ViewInput {

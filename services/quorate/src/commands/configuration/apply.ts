@@ -15,7 +15,7 @@ import type { AppliedConfiguration, ApplyRequest, QuorateClient } from "@quorate
 import { isQuorateError, isUnknownCall } from "@quorate/core";
 import type { Command } from "commander";
 import { targetOf } from "../../targets/cib-target.ts";
-import { warnOfHolds } from "../../targets/held-actions.ts";
+import { warnOfHolds } from "../../targets/hold-warnings.ts";
 import { failureOf } from "../../targets/local-host.ts";
 import { type TypedVersion, parseVersion, resolveVersion } from "./typed-version.ts";
 

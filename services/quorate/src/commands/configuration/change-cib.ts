@@ -16,7 +16,7 @@ import { writeFindings } from "../../output/write-findings.ts";
 import type { Target } from "../../targets/cib-target.ts";
 import { type ChangeReport, perform } from "../../targets/perform-intents.ts";
 import { twoNodeWarnings } from "./two-node-warnings.ts";
-import { warnOfHolds } from "../../targets/held-actions.ts";
+import { warnOfHolds } from "../../targets/hold-warnings.ts";
 
 export interface ChangeOptions {
   /** The name of the input, for messages. */

@@ -12,7 +12,7 @@ import { localTimeText, visibleLine } from "@quorate/terminal";
 import type { Revision } from "@quorate/wire";
 import type { Command } from "commander";
 import { type Preview, addChange } from "../../targets/dry-run/dry-run-option.ts";
-import { warnOfHolds } from "../../targets/held-actions.ts";
+import { warnOfHolds } from "../../targets/hold-warnings.ts";
 import { type TypedVersion, parseVersion, resolveVersion } from "./typed-version.ts";
 
 const LISTED = 20;

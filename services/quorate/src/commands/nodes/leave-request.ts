@@ -2,7 +2,7 @@
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { LEAVE_REQUEST, SYSTEM_SHUTDOWN } from "@quorate/policy-engine";
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
-import { fetchHolds, holdTexts } from "../../targets/held-actions.ts";
+import { fetchHolds, holdTexts } from "../../targets/hold-warnings.ts";
 
 export async function refuseIfHeld(cli: Cli, status: ClusterStatus, node: string): Promise<void> {
   const holds = await fetchHolds(await cli.client(), status, node);

@@ -18,7 +18,7 @@ import { removeFromNetwork } from "./remove-from-network.ts";
 import { addLeaveCommands } from "./node-leave.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
 import { alignColumns } from "../../output/align-columns.ts";
-import { warnOfHolds } from "../../targets/held-actions.ts";
+import { warnOfHolds } from "../../targets/hold-warnings.ts";
 import { standbyWarnings } from "../../targets/replicated-copies.ts";
 
 export function addNodeCommands(program: Command, cli: Cli): void {

@@ -6,7 +6,7 @@ import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { unacceptedBlockers } from "./wait-blockers.ts";
 import { type WaitGoal, unmetCondition } from "./wait-goal.ts";
-import { fetchHolds } from "../../targets/held-actions.ts";
+import { fetchHolds } from "../../targets/hold-warnings.ts";
 import { fetchCopies, unacceptedFindings } from "../../targets/replicated-copies.ts";
 
 const TIMEOUT_MS = 60_000;

@@ -26,7 +26,7 @@ import type { Target } from "../../targets/cib-target.ts";
 import { twoNodeWarnings } from "../../commands/configuration/two-node-warnings.ts";
 import { type MachineFacts, MissingFact } from "./machine-facts.ts";
 import { pcsWorld } from "./world.ts";
-import { warnOfHolds } from "../../targets/held-actions.ts";
+import { warnOfHolds } from "../../targets/hold-warnings.ts";
 
 /** The most agents and files that one step may ask for. */
 const FACTS_MAX = 100;

@@ -16,7 +16,7 @@ import { type Issue, QuorateError } from "@quorate/core";
 import type { CibOperation } from "@quorate/wire";
 import { checkText } from "@quorate/agent-discovery";
 import { changeWarnings } from "./change-warnings.ts";
-import { warnOfHolds } from "../held-actions.ts";
+import { warnOfHolds } from "../hold-warnings.ts";
 
 export interface ChangeSource {
   /** The file name or other label of the input, for error messages. */

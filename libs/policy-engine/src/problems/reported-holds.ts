@@ -13,7 +13,7 @@ import {
 import { type Refusal, refusalText } from "@quorate/interlock";
 import { type Replica, configuredId, resourceIndex } from "@quorate/replica";
 import { type ClusterState, readState } from "@quorate/scheduler";
-import { schedulerInput } from "../state-queries/scheduler-input.ts";
+import { schedulerInput } from "../snapshot/scheduler-input.ts";
 import { announcedBy } from "./store-problems-in-attributes.ts";
 
 interface Plan {

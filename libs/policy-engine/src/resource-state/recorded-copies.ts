@@ -9,7 +9,7 @@ import {
   runningCopies,
 } from "@quorate/health";
 import { type Replica, isPromotedOn, transientAttribute } from "@quorate/replica";
-import { privateName } from "./private-attributes.ts";
+import { privateName } from "../node-state/private-attributes.ts";
 
 /** The DC's attribute with the copies that are not current or are blocked, as JSON. */
 export const COPIES_ATTRIBUTE: string = privateName("quorate-replication");

@@ -4,10 +4,9 @@
  * ordered before the clone would fail to stop, and its healthy node would be fenced. Likewise, the
  * clone counts as running while the other members are still starting.
  */
-import { groupBy } from "@quorate/health";
 import { type Replica, resourceIndex } from "@quorate/replica";
 import { type Action, type Graph, withPredecessors } from "@quorate/transition";
-import { topOf } from "./related-resources.ts";
+import { topOf } from "../resource-state/related-resources.ts";
 
 const COMPLETIONS = { start: "running", stop: "stopped" } as const;
 
@@ -23,7 +22,7 @@ export function withCloneCompletion(
   const ends = graph.actions.filter((one) => one.task === COMPLETIONS[task] && isClonedGroup(one));
   if (ends.length === 0) return graph;
   const operations = graph.actions.filter((one) => one.kind === "rsc" && one.task === task);
-  const byClone = groupBy(operations, ({ resource }) => topOf(replica, resource!));
+  const byClone = Map.groupBy(operations, ({ resource }) => topOf(replica, resource!));
   const actions = [...graph.actions];
   for (const end of ends) {
     const awaited = withPredecessors(actions, [end]);

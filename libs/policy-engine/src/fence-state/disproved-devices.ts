@@ -4,7 +4,7 @@
  */
 import type { BootId, NodeName } from "@quorate/core";
 import { type Replica, transientAttribute } from "@quorate/replica";
-import { privateName } from "./private-attributes.ts";
+import { privateName } from "../node-state/private-attributes.ts";
 
 /**
  * The attribute in which one of two nodes records such devices for its peer. Its fencing happened

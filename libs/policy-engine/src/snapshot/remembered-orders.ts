@@ -1,7 +1,6 @@
 /** Turns the remembered links of deleted primitives into order constraints for the scheduler. */
 import { type Cib, type XmlElement, effectiveMeta, makeElement, parseBoolean } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
-import { groupBy } from "@quorate/health";
 import { type LinkEnd, type OrderLink, orderLinks, resourceIndex } from "@quorate/replica";
 
 interface End {
@@ -28,7 +27,7 @@ const LOWER = { started: "stop", promoted: "demote" } as const;
 export function deletedPairs(links: readonly OrderLink[], presenceOf: PresenceOf): OrderPair[] {
   const direct = links.flatMap(pairsOf);
   const follow = (near: "provider" | "user", far: "provider" | "user"): OrderPair[] => {
-    const from = groupBy(direct, (pair) => pair[near].id);
+    const from = Map.groupBy(direct, (pair) => pair[near].id);
     const found = new Map(
       direct
         .filter((one) => presenceOf(one[near].id) === "deleted")
@@ -83,7 +82,9 @@ export function orderConstraints(pairs: readonly OrderPair[], cib: Cib): readonl
       : pair;
   };
   const current = orderLinks(cib).filter(({ kind }) => kind !== "handover");
-  const accepted = new Map(groupBy(distinct(current.flatMap(pairsOf)), (one) => one.provider.id));
+  const accepted = new Map(
+    Map.groupBy(distinct(current.flatMap(pairsOf)), (one) => one.provider.id),
+  );
   const constraints: XmlElement[] = [];
   for (const pair of distinct(pairs)) {
     if (pair.kind !== "handover") {

@@ -14,7 +14,6 @@ import {
 } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
-import { groupBy } from "@quorate/health";
 import { limitOf } from "@quorate/interlock";
 import { OCF_EXIT } from "@quorate/ocf";
 import {
@@ -189,7 +188,7 @@ function isDoubtful(replica: CopyState, place: Place): boolean {
 }
 
 function withListed(cib: Cib, copies: readonly ListedCopy[]): Cib {
-  return [...groupBy(copies, ({ node }) => node)].reduce(
+  return [...Map.groupBy(copies, ({ node }) => node)].reduce(
     (input, [node, local]) => changeNodeState(input, node, (state) => withListedOn(state, local)),
     cib,
   );

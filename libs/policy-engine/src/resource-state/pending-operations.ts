@@ -6,7 +6,7 @@ import { attribute } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import { type Replica, resourceHistory, transientAttribute } from "@quorate/replica";
-import { privateName } from "./private-attributes.ts";
+import { privateName } from "../node-state/private-attributes.ts";
 
 export const PENDING_ATTRIBUTE: string = privateName("quorate-pending-operations");
 

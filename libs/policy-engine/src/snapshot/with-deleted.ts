@@ -17,7 +17,6 @@ import {
   withSection,
 } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import { groupBy } from "@quorate/health";
 import { type DeletedPrimitive, type Replica, resourceIndex } from "@quorate/replica";
 import {
   type DeletionState,
@@ -105,7 +104,7 @@ function restore(cib: Cib, replica: DeletionState): XmlElement {
   const resources = withRestored(source, primitives, { binding, unmanaged, pairs });
   const restored = withConfiguration(cib, withSection(configuration, resources));
   const { topOf } = resourceIndex({ cib: restored, index: null });
-  const bans = [...groupBy(primitives, ({ id }) => topOf.get(id)!)]
+  const bans = [...Map.groupBy(primitives, ({ id }) => topOf.get(id)!)]
     .filter(([top]) => !elementOf.has(top))
     .map(([top, members]) =>
       probeBan(top, new Set(members.flatMap((one) => nodesOf(replica, one)))),
@@ -131,7 +130,7 @@ function stayingPrimitives(
 ): ReadonlySet<ResourceId> {
   const all = replica.deletions.flatMap(({ primitives }) => primitives);
   const staying = new Set(all.filter((one) => !isStopping(replica, one)).map(({ id }) => id));
-  const byUser = groupBy(pairs.filter(isNeed), ({ user }) => user.id);
+  const byUser = Map.groupBy(pairs.filter(isNeed), ({ user }) => user.id);
   for (const id of staying)
     for (const { provider } of byUser.get(id) ?? []) staying.add(provider.id);
   return staying;

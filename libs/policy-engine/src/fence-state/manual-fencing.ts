@@ -17,7 +17,7 @@ import {
   nodeState,
 } from "@quorate/replica";
 import { planQuery } from "./fence-planning.ts";
-import { leftRunning, stoppedNodeFencing } from "./stopped-nodes.ts";
+import { leftRunning, stoppedNodeFencing } from "../node-state/stopped-nodes.ts";
 
 type AttributeChange = Extract<Command, { kind: "attribute" }>;
 

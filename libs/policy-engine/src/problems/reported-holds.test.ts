@@ -3,7 +3,7 @@ import type { Refusal } from "@quorate/interlock";
 import { type NodeCondition, createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
 import type { DcProgress } from "@quorate/health";
-import { lastingHolds } from "./held-actions.ts";
+import { lastingHolds } from "./reported-holds.ts";
 
 const START: Refusal = {
   rule: "copies",

@@ -5,7 +5,7 @@
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import { type FenceRecord, transientAttribute } from "@quorate/replica";
-import { privateName } from "./private-attributes.ts";
+import { privateName } from "../node-state/private-attributes.ts";
 
 export const FAILED_FENCINGS_ATTRIBUTE: string = privateName("quorate-failed-fencings");
 

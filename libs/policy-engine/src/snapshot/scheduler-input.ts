@@ -6,13 +6,13 @@
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import { type Replica, asLost, changeNodeState, lastKnownCib } from "@quorate/replica";
-import { withoutFailedLeaving, withoutLeaveRequest } from "./leave-request.ts";
-import { withoutPrivateAttributes } from "./private-attributes.ts";
+import { withoutFailedLeaving, withoutLeaveRequest } from "../node-state/leave-request.ts";
+import { withoutPrivateAttributes } from "../node-state/private-attributes.ts";
 import { withTimeZoneInForce } from "./rule-times.ts";
 import type { DeletionState } from "./deleted-holders.ts";
 import { withPossibleCopies } from "./possible-copies.ts";
 import { withRechecks } from "./with-rechecks.ts";
-import { withStoppedNodes } from "./stopped-nodes.ts";
+import { withStoppedNodes } from "../node-state/stopped-nodes.ts";
 import { withDeleted } from "./with-deleted.ts";
 import { withFormerOrders } from "./with-former-orders.ts";
 
