@@ -15,6 +15,8 @@ const LAYERS = [
   "resource-state",
   "fence-state",
   "snapshot",
+  "planning/graph",
+  "planning/rules",
   "planning",
   "liveness",
   "device-checks",

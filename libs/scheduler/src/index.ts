@@ -12,6 +12,7 @@ export {
   isFenceDevice,
   leavesOf,
   leavesOfAll,
+  mayChange,
   promotionOf,
   wholeOf,
 } from "./model/resource.ts";

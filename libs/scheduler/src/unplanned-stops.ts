@@ -32,7 +32,7 @@ export function unplannedStops(
       instances.find(({ runningOn }) => runningOn.includes(node)) ??
       instances.find(({ runningOn }) => runningOn.length === 0) ??
       instances[0]!;
-    const isManaged = !node.maintenance && (resource.managed || resource.amended === "pin");
+    const isManaged = !node.maintenance && resource.managed;
     return { action: unplannedAction(cluster, { resource, node, task }), isManaged };
   };
 }

@@ -22,6 +22,16 @@ export function withoutActions(graph: Graph, left: ReadonlySet<ActionId>): Graph
   return { ...graph, actions };
 }
 
+/** Removes the edges that begin at the given actions. */
+export function withoutWaitsFor(graph: Graph, ids: ReadonlySet<ActionId>): Graph {
+  if (ids.size === 0) return graph;
+  const actions = graph.actions.map((action) => ({
+    ...action,
+    after: action.after.filter((id) => !ids.has(id)),
+  }));
+  return { ...graph, actions };
+}
+
 /**
  * Returns the part of a graph that a node may execute without quorum (decision "No quorum"): the
  * node's own stop, demote and cancel actions. These actions keep their relative order, even if they

@@ -10,6 +10,7 @@ import {
   isAvailable,
   isFenceDevice,
   leavesOf,
+  mayChange,
   wholeOf,
 } from "@quorate/scheduler";
 import { isPromotionRuledOut, isRuledOut } from "./intended-stops.ts";
@@ -56,13 +57,12 @@ export function* barredNodes(
 function takesAway(cluster: Cluster, location: Cluster["locations"][number], node: Node): boolean {
   const { resource, role, scores } = location;
   if (!scores.some((one) => one.node === node && one.score <= -INFINITY)) return false;
-  const leaf = leavesOf(resource).findLast(
-    ({ managed, assigned, nextRole }) =>
-      managed &&
-      assigned !== null &&
-      !assigned.inBundle &&
-      (role === "Unknown" || nextRole === role),
-  );
+  const leaf = leavesOf(resource)
+    .filter(mayChange)
+    .findLast(
+      ({ assigned, nextRole }) =>
+        assigned !== null && !assigned.inBundle && (role === "Unknown" || nextRole === role),
+    );
   if (leaf === undefined || isFenceDevice(leaf) || isRuledOut(cluster, leaf, node)) return false;
   return role !== "Promoted" || !isPromotionRuledOut(cluster, leaf, node);
 }

@@ -17,6 +17,7 @@ import {
   isDrbdFenceConstraint,
   isFenceDevice,
   leavesOf,
+  mayChange,
   operationOptions,
   promotionOf,
   thresholdReached,
@@ -65,7 +66,10 @@ function* shortfallsOf(cluster: Cluster, stuckKeys: ReadonlySet<string>): Iterab
     }
     const twice = leavesOf(top).find(
       (one) =>
-        one.managed && isActiveOnSeveral(one) && !isHalfMigrated(cluster, one) && !awaitsProbe(one),
+        mayChange(one) &&
+        isActiveOnSeveral(one) &&
+        !isHalfMigrated(cluster, one) &&
+        !awaitsProbe(one),
     );
     if (twice !== undefined) {
       const cause = activeNodes(twice).join(", ");
@@ -103,7 +107,7 @@ function abandoned(cluster: Cluster, top: Resource, leaves: readonly Resource[])
   }
   const isStranded = (leaf: Resource): boolean =>
     leaf.runningOn.some(({ stranded }) => stranded.includes(leaf));
-  const failed = leaves.find((leaf) => leaf.failed && !leaf.managed && !isStranded(leaf));
+  const failed = leaves.find((leaf) => leaf.failed && !mayChange(leaf) && !isStranded(leaf));
   if (failed !== undefined) return about("resource-failed", failed);
   const givenUp = leaves.find((leaf) => leaf.stoppedOnFail && !hasTargetRole(leaf, "Stopped"));
   if (givenUp === undefined || cluster.options.isClusterStopping === true) return null;
@@ -124,7 +128,7 @@ function lostRedundancy(
     if (cause !== null && !bans.some((one) => one.id === id))
       bans.push({ name: "resource-banned", resource: id, node: node.name, id, cause });
   }
-  if (bans.length > 0 || top.clone === null || !top.managed) return bans;
+  if (bans.length > 0 || top.clone === null || !mayChange(top)) return bans;
   const head = { resource: top.id, node: node.name, id: top.id };
   const own = leaves.find(({ assigned }) => assigned === node);
   if (own === undefined) {
@@ -134,7 +138,7 @@ function lostRedundancy(
   const isStandby =
     own.nextRole !== "Promoted" && leaves.some(({ nextRole }) => nextRole === "Promoted");
   const mayStart = own.actions.every(({ task, runnable }) => task !== "start" || runnable);
-  const cause = isStandby && own.managed && mayStart ? whyUnpromotable(cluster, own) : undefined;
+  const cause = isStandby && mayChange(own) && mayStart ? whyUnpromotable(cluster, own) : undefined;
   if (cause === undefined) return [];
   const extraMs = own.runningOn.includes(node)
     ? 0

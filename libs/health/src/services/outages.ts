@@ -12,6 +12,7 @@ import {
   groupedBy,
   isFenceDevice,
   leavesOf,
+  mayChange,
   leavesOfAll,
   operationOptions,
   promotionOf,
@@ -107,7 +108,7 @@ function instanceDuties({ task, instances, state }: Duty): readonly Duty[] {
 
 function stateOf(leaf: Resource, task: Duty["task"]): Duty["state"] {
   const hasRole = task === "start" ? leaf.runningOn.length > 0 : leaf.role === "Promoted";
-  if (!leaf.managed) return hasRole ? "met" : "unassigned";
+  if (!mayChange(leaf)) return hasRole ? "met" : "unassigned";
   if (leaf.assigned === null || (task === "promote" && leaf.nextRole !== "Promoted"))
     return "unassigned";
   const isEnding = (one: PlannedAction): boolean =>
@@ -126,8 +127,10 @@ function isIntended(cluster: Cluster, { task, instances }: Duty): boolean {
 /** An unmanaged resource is in the administrator's hands, but its managed dependents are not. */
 function isLeftAlone(cluster: Cluster, { task, instances }: Duty): boolean {
   return (
-    instances.some(({ managed }) => !managed) &&
-    instances.every((leaf) => !leaf.managed || (task === "start" && isStopIntended(cluster, leaf)))
+    instances.some((one) => !mayChange(one)) &&
+    instances.every(
+      (leaf) => !mayChange(leaf) || (task === "start" && isStopIntended(cluster, leaf)),
+    )
   );
 }
 
@@ -224,14 +227,14 @@ function describe(cluster: Cluster, duty: Duty, all: readonly Duty[]): Shortfall
     return { ...head, name: "resource-unpromoted", cause, ...promotionGrace(cluster, instances) };
   }
   // A joining node may take it, or an agent that is starting may set the attribute of a rule
-  const mayChange = cluster.nodes.some(
+  const mayGetNode = cluster.nodes.some(
     (node) => node.pending || (node.online && isBannedByFault(cluster, leaf, node)),
   );
   return {
     ...head,
     name: "resource-stopped/unplaced",
     cause: leaf.choice ?? "",
-    ...(mayChange && { awaits: { ...awaits, writers: attributeWriters(cluster, leaf) } }),
+    ...(mayGetNode && { awaits: { ...awaits, writers: attributeWriters(cluster, leaf) } }),
   };
 }
 

@@ -349,9 +349,7 @@ export class Dc {
     leading.stoppedNodes.onDecision();
     // Discard the decision if the state changed while the scheduler was running
     if (leading.schedulerTrigger.wanted === null) {
-      const { term, suspectMembers } = leading;
-      const { unresponsive } = suspectMembers;
-      this.#transitions.start({ decision, trigger, term, unresponsive }, time);
+      this.#transitions.start({ decision, trigger, term: leading.term }, time);
       leading.readmission.onDecision();
     }
     this.#advance(time);
@@ -527,10 +525,10 @@ export class Dc {
     const older = [...this.#replica.nodes.keys()].filter(
       (node) => !this.#isUpgraded(node, MANUAL_WORK_LEVEL),
     );
-    const known = withOlderExecutors(this.#transitions.schedulerInput(time), older);
-    const input = leading.dampening.asBefore(known);
+    const known = this.#transitions.schedulerInput(time, suspectMembers.unresponsive.view);
+    const input = leading.dampening.asBefore(withOlderExecutors(known, older));
     const cib = leading.failureDates.corrected(input, this.#replica.nodes.keys(), time);
-    schedulerTrigger.ask({ cib: suspectMembers.unresponsive.withBans(cib), transition }, time);
+    schedulerTrigger.ask({ cib, transition }, time);
   }
 
   #watchStoppedNodes(leading: Leading, time: Time): void {

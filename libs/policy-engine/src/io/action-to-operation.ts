@@ -1,7 +1,8 @@
 /** Converts an action of the transition graph into an operation for an executor. */
 import type { Operation } from "@quorate/executor";
 import { type NodeName, type ResourceId, assert } from "@quorate/core";
-import type { Action } from "@quorate/transition";
+import { type PossibleCopy, gainOf } from "@quorate/interlock";
+import type { Action, Graph } from "@quorate/transition";
 
 /**
  * The timeout used instead of 0, which would never expire. The value is Pacemaker's default for
@@ -62,4 +63,9 @@ export function actionIdOf(
 ): number | null {
   const [id, number, , uuid] = key.split(":");
   return uuid === session && Number(number) === transition ? Number(id) : null;
+}
+
+/** Returns the copies that the graph's operations may create or promote. */
+export function gainsIn({ actions }: Graph): readonly PossibleCopy[] {
+  return actions.filter(isOperation).flatMap((action) => gainOf(action) ?? []);
 }

@@ -2,7 +2,7 @@
  * The effects that the DC and the no-quorum controller return. The caller performs them in order.
  */
 import type { Cib } from "@quorate/cib";
-import type { NodeName, WallMs } from "@quorate/core";
+import type { NodeName, ResourceId, WallMs } from "@quorate/core";
 import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { Decision, ResourceState } from "@quorate/scheduler";
 import type { Command, CommandOutcome } from "@quorate/replica";
@@ -12,6 +12,8 @@ import type { ExecutorRequest, LocalRequest } from "@quorate/executor";
 /** The part of a scheduler decision that the engine needs. The rest is only for display. */
 export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions" | "warnings"> & {
   readonly refusals?: readonly Refusal[];
+  readonly held?: readonly ResourceId[];
+  readonly postponed?: readonly ResourceId[];
   /** Has at least the unmanaged resources. */
   readonly state?: { readonly resources: readonly Pick<ResourceState, "configId" | "managed">[] };
 };

@@ -15,8 +15,7 @@ import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
 import { withResults } from "../explain/uncommitted-results.ts";
 import { NO_QUORUM_SESSION_PREFIX } from "@quorate/replica";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
-import { withUsersStoppedFirst } from "../planning/user-orderings.ts";
-import { withCloneCompletion } from "../planning/clone-completion.ts";
+import { withUsersStoppedFirst } from "../planning/graph/user-orderings.ts";
 import { tiedPrimitives } from "../resource-state/related-resources.ts";
 import { SelfFencing } from "./self-fencing.ts";
 
@@ -90,7 +89,7 @@ export class NoQuorumController {
   }
 
   /**
-   * Call at every tick without quorum. `cib` comes from `schedulerInput`, and `isThisBoot` is true
+   * Call at every tick without quorum. `cib` comes from `inputWithoutQuorum`, and `isThisBoot` is true
    * if it describes the machine's current boot. Returns true if `token` was used for a scheduler
    * run.
    */
@@ -143,8 +142,7 @@ export class NoQuorumController {
     if (token !== this.#token) return;
     this.#token = null;
     this.#round += 1;
-    const graph = withCloneCompletion(decision.graph, "stop", { cib: this.#planned!, index: null });
-    const own = restrictToNode(graph, this.#config.node);
+    const own = restrictToNode(decision.graph, this.#config.node);
     this.#walk = new Walk(withUsersStoppedFirst(own, configurationOf(this.#planned!.root)));
     if (!this.#awaitsResults) this.#perform(this.#walk.begin(), time);
   }

@@ -26,8 +26,8 @@ import {
 import { type ActionId, type Graph, Walk, type WalkEffect } from "@quorate/transition";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
 import type { EngineEffect } from "../io/engine-io.ts";
-import { withUsersStoppedFirst } from "../planning/user-orderings.ts";
-import { schedulerInput } from "../snapshot/scheduler-input.ts";
+import { withUsersStoppedFirst } from "../planning/graph/user-orderings.ts";
+import { inputWithoutQuorum } from "../snapshot/scheduler-input.ts";
 import { OutageHistory } from "./outage-history.ts";
 import { withHeldDisk } from "./restart-disk.ts";
 import { restartsIn } from "./restart-graph.ts";
@@ -85,7 +85,7 @@ export class RestartController {
     if (this.#walk !== null || nowMs < this.#planAtMs) return;
     this.#planAtMs = nowMs + REFRESH_MS;
     const logged = state();
-    const known = logged === null ? null : this.#history.addTo(schedulerInput(logged));
+    const known = logged === null ? null : this.#history.addTo(inputWithoutQuorum(logged));
     if (logged === null || known === null) return;
     const peers = [...logged.nodes.keys()].filter((other) => other !== node);
     const cib = peers.reduce(inMaintenance, known);
@@ -107,7 +107,7 @@ export class RestartController {
       return atMs <= nowMs;
     };
     const ordered = withUsersStoppedFirst(planned, configurationOf(this.#input!.root));
-    const graph = restartsIn(ordered, { node, mayRestart });
+    const graph = restartsIn(ordered, { node, mayRestart }, { cib: this.#input!, index: null });
     const recheckMs = Math.max(RESEND_MS, (planned.recheckAtMs ?? Infinity) - wallMs);
     this.#planAtMs = Math.min(this.#planAtMs, nowMs + recheckMs);
     for (const { task, resource, node: where } of planned.actions)

@@ -1,3 +1,4 @@
+import { makeCib, makeElement } from "@quorate/cib";
 import type { Action } from "@quorate/transition";
 import { expect, test } from "vitest";
 import { restartsIn } from "./restart-graph.ts";
@@ -65,7 +66,11 @@ test.each([
   },
 ])("$name", ({ graph, want }) => {
   const planned = { actions: graph.split(" ").map(actionOf), batchLimit: 0, recheckAtMs: null };
-  const { actions } = restartsIn(planned, { node: "n1", mayRestart: (id) => id !== "x" });
+  const { actions } = restartsIn(
+    planned,
+    { node: "n1", mayRestart: (id) => id !== "x" },
+    { cib: makeCib(makeElement("cib", {}, [makeElement("configuration", {})])), index: null },
+  );
   const kept = actions.filter(({ kind }) => kind !== "pseudo");
   expect(kept.map(({ key }) => key).join(" ")).toBe(want);
 });

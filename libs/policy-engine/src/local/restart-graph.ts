@@ -1,6 +1,8 @@
 /** Reduces a transition graph to the restarts in place that a node can complete by itself. */
 import type { NodeName, ResourceId } from "@quorate/core";
-import { type Action, type ActionId, type Graph, withoutActions } from "@quorate/transition";
+import type { Action, Graph } from "@quorate/transition";
+import { holdBack } from "../planning/graph/hold-back.ts";
+import type { Indexed } from "../resource-state/constrained-resources.ts";
 
 export interface RestartLimits {
   readonly node: NodeName;
@@ -9,28 +11,19 @@ export interface RestartLimits {
 }
 
 /**
- * Keeps this node's stops, starts and recurring monitors, in their order. An action that follows a
- * forbidden one is dropped. A resource that loses one of its actions is left alone, so that it is
- * not stopped for a restart that cannot be completed.
+ * Keeps this node's stops, starts and recurring monitors, in their order. A resource that needs a
+ * forbidden operation is left alone.
  */
-export function restartsIn(planned: Graph, limits: RestartLimits): Graph {
+export function restartsIn(planned: Graph, limits: RestartLimits, resources: Indexed): Graph {
   const actions = planned.actions.map((action): Action =>
     isNeedless(action, limits.node) ? { ...action, kind: "pseudo" } : action,
   );
-  const dropped = new Set<ActionId>();
-  const leftAlone = new Set<ResourceId | null>();
-  const mustDrop = (action: Action): boolean =>
-    action.after.some((id) => dropped.has(id)) ||
-    (action.kind !== "pseudo" && (leftAlone.has(action.resource) || !isAllowed(action, limits)));
-  for (let before = -1; dropped.size > before;) {
-    before = dropped.size;
-    for (const action of actions) {
-      if (dropped.has(action.id) || !mustDrop(action)) continue;
-      dropped.add(action.id);
-      if (action.kind === "rsc" && action.intervalMs === 0) leftAlone.add(action.resource);
-    }
-  }
-  return withoutActions({ ...planned, actions }, dropped);
+  const forbidden = actions.filter((one) => one.kind !== "pseudo" && !isAllowed(one, limits));
+  const changes = forbidden.filter(({ kind, intervalMs }) => kind === "rsc" && intervalMs === 0);
+  const leftAlone = new Set(changes.map(({ resource }) => resource));
+  const own = actions.filter(({ kind, resource }) => kind !== "pseudo" && leftAlone.has(resource));
+  const hold = { reason: "the node has no quorum", actions: [...forbidden, ...own] };
+  return holdBack({ ...planned, actions }, [hold], { resources, followers: "wait" }).graph;
 }
 
 /**

@@ -1,158 +1,138 @@
 /**
- * Runs the scheduler until its decision obeys rule 2 of the interlock: nothing stops under a user on
- * the same node. A managed user is stopped first. A resource under any other user is pinned, and
- * its action is listed as refused. Pure. Source: docs/internals/interlock.md.
+ * The planner: the one entry point for the question "what would the cluster do?". Pure.
+ *
+ *     facts ─▶ scheduler ⇄ placement rules ─▶ graph rules ─▶ hold back ─▶ plan
+ *
+ * Source: docs/architecture.md, "The planner".
  */
 import { type Cib, configurationOf } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import { type Refusal, type Step, limitOf } from "@quorate/interlock";
+import type { Refusal } from "@quorate/interlock";
 import { type Amendment, type Decision, schedule } from "@quorate/scheduler";
+import { type Graph, withEdges } from "@quorate/transition";
 import { isAtSystemShutdown } from "../node-state/leave-request.ts";
-import { listedCopies } from "../snapshot/possible-copies.ts";
+import { factsOf, placeKey } from "../snapshot/facts.ts";
 import {
-  bansBesideUnseen,
-  holdsBeside,
-  refusalOfDoubt,
   withCorrectionsProbed,
-  withRecheckMarks,
   withStopsDeferred,
   withStopsOfHidden,
-} from "./doubtful-copies.ts";
-import { bansFromFailedInstances } from "./failed-instances.ts";
-import { forcedRestarts } from "./forced-restarts.ts";
-import { strandedStops, withoutHeldShutdowns, withoutUsersOfFailed } from "./held-actions.ts";
-import { unconfirmedIn } from "./unconfirmed-copies.ts";
-import { type Conflict, orderUsersFirst } from "./user-orderings.ts";
+} from "./graph/hidden-copies.ts";
+import { holdBack } from "./graph/hold-back.ts";
+import { orderUsersFirst } from "./graph/user-orderings.ts";
+import { postponedResources, withHeldBlocked } from "./held-summary.ts";
+import { FACT_RULES, GRAPH_RULES, PLACEMENT_RULES } from "./rules/all-rules.ts";
+import type { Draft, Mark, Restriction, Snapshot } from "./rules/rule.ts";
+import { withoutUsersOfFailed } from "./rules/unserved-users.ts";
 
 export interface Plan extends Decision {
+  /** The actions that the interlock would refuse, and that the graph therefore lacks. */
   readonly refusals: readonly Refusal[];
+  /** The top-level resources that a hold leaves without actions. */
+  readonly held: readonly ResourceId[];
+  /** The resources of which a hold has removed any action. */
+  readonly postponed: readonly ResourceId[];
 }
 
-/** Each repetition pins, bans or stops at least one more copy, so their number is bounded. */
+/** `cib` may have facts: see snapshot/scheduler-input.ts. `ranked` is that of `schedule`. */
 export function planTransition(
   cib: Cib,
   nowMs: number,
   ranked: "all" | "acted" | "none" = "all",
 ): Plan {
-  const configuration = configurationOf(cib.root);
-  const original = schedule(cib, nowMs, ranked);
-  const mayHold = (node: NodeName): boolean =>
-    original.state.haveQuorum && !isAtSystemShutdown(cib, node);
-  const unconfirmed = unconfirmedIn(cib).filter(({ node }) => mayHold(node));
-  const pins = new Map(unconfirmed.map((one) => [keyOf(one), one]));
-  const listed = original.state.haveQuorum
-    ? withStopsDeferred(original, listedCopies(cib), configuration)
-    : [];
-  const doubts = listed.filter(({ isHidden, needs }) => isHidden && needs === "nothing");
-  const hidden = new Set(listed.filter(({ isHidden }) => isHidden).map(keyOf));
-  const unresolved = [...doubts, ...unconfirmed.filter((one) => hidden.has(keyOf(one)))];
-  const hasRoom = (id: ResourceId): boolean =>
-    limitOf(configuration, id, "started").total === Infinity;
-  const holds = new Map<string, Amendment>();
-  const spared = new Map<string, Amendment>();
-  const bans = new Map<string, Amendment>();
-  const stops = new Map<string, Amendment>();
-  for (;;) {
-    const amendments = [
-      ...[...pins.values()].map(pinOf),
-      ...holds.values(),
-      ...stops.values(),
-      ...spared.values(),
-      ...bans.values(),
-    ];
-    const scheduled =
-      amendments.length === 0 ? original : schedule(cib, nowMs, ranked, { amendments });
-    const kept = [
-      ...holdsBeside(scheduled, unresolved, hasRoom),
-      ...bansBesideUnseen(scheduled, unconfirmed, cib),
-    ]
-      .filter((one) => one.kind !== "pin" || mayHold(one.node))
-      .filter((one) => !holds.has(`${one.kind} ${keyOf(one)}`));
-    for (const one of kept) holds.set(`${one.kind} ${keyOf(one)}`, one);
-    if (kept.length > 0) continue;
-    const decision = { ...scheduled, graph: withStopsOfHidden(scheduled, listed) };
-    const banned = bansFromFailedInstances(decision, configuration).filter(
-      (one) => !bans.has(`${one.kind} ${keyOf(one)}`),
-    );
-    for (const one of banned) bans.set(`${one.kind} ${keyOf(one)}`, one);
-    if (banned.length > 0) continue;
-    const restarts = forcedRestarts(decision, configuration).filter(
-      (one) => !stops.has(keyOf(one)),
-    );
-    for (const one of restarts) stops.set(keyOf(one), one);
-    if (restarts.length > 0) continue;
-    const { graph, conflicts, upcoming } = orderUsersFirst(decision, configuration);
-    const stays = ({ user, isManaged }: Conflict): boolean =>
-      !isManaged || pins.has(keyOf(user)) || holds.has(`pin ${keyOf(user)}`);
-    const canStop = (one: Conflict): boolean =>
-      !stays(one) && !stops.has(`${one.user.role} ${keyOf(one.user)}`);
-    // Without `upcoming`, other users would stop for a step, and start again once it is refused
-    const lasting = [...conflicts.filter((one) => !canStop(one)), ...upcoming.filter(stays)];
-    const held = lasting.filter(({ step }) => mayHold(step.node));
-    const unpinned = held.filter(({ step }) => !pins.has(keyOf(step)));
-    const stoppable = conflicts.filter(canStop);
-    if (unpinned.length > 0) {
-      for (const { step } of unpinned) pins.set(keyOf(step), refusalOf(step, held));
-      // A user need not stop for a resource that now stays, and so needs no new place
-      stops.clear();
-      bans.clear();
-    } else if (stoppable.length > 0) {
-      for (const one of stoppable) stops.set(`${one.user.role} ${keyOf(one.user)}`, stopOf(one));
-    } else {
-      const refusals = [...pins.values()];
-      const safe = {
-        ...decision,
-        graph: withoutUsersOfFailed({ ...decision, graph }, refusals, configuration),
-      };
-      const stranded = (
-        pins.size + holds.size === 0 ? [] : strandedStops(original.graph, safe)
-      ).filter((one) => mayHold(one.node) && !spared.has(keyOf(one)) && !pins.has(keyOf(one)));
-      if (stranded.length === 0) {
-        const staying = [...holds.values()].filter(({ kind }) => kind === "pin");
-        const rest = withoutHeldShutdowns(safe, [
-          ...refusals.filter((one) => !hidden.has(keyOf(one))),
-          ...spared.values(),
-          ...staying,
-        ]);
-        const complete = withCorrectionsProbed({ ...original, graph: rest }, listed);
-        return {
-          ...safe,
-          graph: withRecheckMarks(complete, original, cib),
-          refusals: [...refusals, ...doubts.map(refusalOfDoubt)],
-        };
-      }
-      for (const one of stranded) spared.set(keyOf(one), sparingOf(one));
-    }
-  }
+  const snapshot: Snapshot = {
+    cib,
+    configuration: configurationOf(cib.root),
+    resources: { cib, index: null },
+    facts: factsOf(cib),
+  };
+  const given = FACT_RULES.flatMap((rule) => rule(snapshot));
+  const run = (more: readonly Amendment[]): Decision =>
+    schedule(cib, nowMs, ranked, { amendments: [...given, ...more] });
+
+  let draft = firstDraft(snapshot, run([]));
+  // Each repetition restricts at least one more copy, and no pin is ever withdrawn
+  for (let next = restrict(draft); next !== null; next = restrict(draft))
+    draft = draftOf(draft, next, run(next));
+  return planOf(draft);
 }
 
-function refusalOf(step: Conflict["step"], conflicts: readonly Conflict[]): Refusal {
-  const { task, resource, node } = step;
-  const users = conflicts.filter((one) => one.step === step).map(({ user }) => user);
-  return { rule: "users", task, resource, node, holders: users };
+function firstDraft(snapshot: Snapshot, unrestricted: Decision): Draft {
+  const { cib, configuration, facts } = snapshot;
+  const { haveQuorum } = unrestricted.state;
+  const doubtful = haveQuorum ? withStopsDeferred(unrestricted, facts.doubtful, configuration) : [];
+  const mayPin = (node: NodeName): boolean => haveQuorum && !isAtSystemShutdown(cib, node);
+  const fixed = { ...snapshot, facts: { ...facts, doubtful }, unrestricted, mayPin };
+  return draftOf(fixed, [], unrestricted);
 }
 
-function pinOf({ rule, resource, node, holders }: Refusal): Amendment {
-  if (rule === "unconfirmed")
-    return { kind: "pin", resource, node, reason: "it may still run there" };
-  const reason = `${holders[0]!.resource} uses it there, and cannot be stopped`;
-  return { kind: "pin", resource, node, reason };
-}
-
-function sparingOf({ resource, node }: Step): Amendment {
+function draftOf(
+  fixed: Snapshot & Pick<Draft, "unrestricted" | "mayPin">,
+  restrictions: readonly Restriction[],
+  scheduled: Decision,
+): Draft {
+  const { facts, configuration, unrestricted } = fixed;
+  const stopping = withStopsOfHidden(scheduled, facts.doubtful);
+  const graph = withCorrectionsProbed({ ...unrestricted, graph: stopping }, facts.doubtful);
+  const decision = { ...scheduled, graph };
+  const pins = new Set(restrictions.filter(({ kind }) => kind === "pin").map(placeKey));
+  const ordered = orderUsersFirst(decision, configuration);
+  const refusals = restrictions.flatMap(({ refusal }) => refusal ?? []);
   return {
-    kind: "pin",
-    resource,
-    node,
-    reason: "its start would wait for a resource that is held",
+    ...fixed,
+    restrictions,
+    decision,
+    ordered: {
+      ...ordered,
+      graph: withoutUsersOfFailed({ ...decision, graph: ordered.graph }, refusals, configuration),
+    },
+    isPinned: (place) => pins.has(placeKey(place)),
   };
 }
 
-function stopOf({ step, user: { resource, node, role } }: Conflict): Amendment {
-  const reason = `${step.resource} must ${step.task === "stop" ? "stop" : "be demoted"} on ${step.node}`;
-  return { kind: role === "promoted" ? "demote" : "stop", resource, node, reason };
+/** Returns the restrictions for the scheduler's next run, or null if no rule has a new one. */
+function restrict(draft: Draft): readonly Restriction[] | null {
+  const keyOf = (one: Restriction): string => `${one.kind} ${placeKey(one)} ${one.refusal?.rule}`;
+  const known = new Set(draft.restrictions.map(keyOf));
+  const isNew = (one: Restriction): boolean =>
+    !known.has(keyOf(one)) && (one.kind !== "pin" || draft.mayPin(one.node));
+  for (const rule of PLACEMENT_RULES) {
+    const found = new Map(
+      rule(draft)
+        .filter(isNew)
+        .map((one) => [keyOf(one), one]),
+    );
+    if (found.size === 0) continue;
+    const isRefused = [...found.values()].some(({ refusal }) => refusal !== undefined);
+    const kept = draft.restrictions.filter(({ isProvisional }) => !(isRefused && isProvisional));
+    return [...kept, ...found.values()];
+  }
+  return null;
 }
 
-function keyOf({ resource, node }: Pick<Refusal, "resource" | "node">): string {
-  return `${resource} ${node}`;
+function planOf(draft: Draft): Plan {
+  const { decision, ordered, resources, restrictions } = draft;
+  const rulings = GRAPH_RULES.map((rule) => rule(ordered.graph, draft));
+  const edges = rulings.flatMap((one) => one.edges ?? []);
+  const marks = rulings.flatMap((one) => one.marks ?? []);
+  const holds = rulings.flatMap((one) => one.holds ?? []);
+  const full = withMarks(withEdges(ordered.graph, edges).graph, marks);
+  const { graph, held } = holdBack(full, holds, { resources, followers: "overtake" });
+  return {
+    ...decision,
+    graph,
+    actions: withHeldBlocked(decision, graph),
+    refusals: [
+      ...restrictions.flatMap(({ refusal }) => refusal ?? []),
+      ...rulings.flatMap((one) => one.refusals ?? []),
+    ],
+    held: [...held],
+    postponed: postponedResources(full, graph),
+  };
+}
+
+function withMarks(graph: Graph, marks: readonly Mark[]): Graph {
+  const actions = [...graph.actions];
+  for (const { action: id, meta } of marks)
+    actions[id] = { ...actions[id]!, meta: { ...actions[id]!.meta, ...meta } };
+  return { ...graph, actions };
 }

@@ -2,7 +2,7 @@
 import type { XmlElement } from "@quorate/cib";
 import { configuredId } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
-import { formerEdges } from "../planning/former-orderings.ts";
+import { formerEdges } from "../planning/graph/former-orderings.ts";
 
 const TEXTS_MAX = 5;
 

@@ -19,3 +19,10 @@ export function activeResources(
   }
   return found;
 }
+
+/** Returns the ids of the histories that show an active copy on the node. */
+export function activeOn(cib: Cib, node: NodeName): readonly ResourceId[] {
+  const state = nodeState(cib, node);
+  const active = state === null ? [] : historyOf(state).filter(isActive);
+  return active.map(({ attributes }) => attributes["id"] ?? "");
+}

@@ -6,28 +6,33 @@ import { configurationOf } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { leavesOrphansRunning } from "@quorate/interlock";
 import { type Holder, type Replica, configuredId, resourceIndex } from "@quorate/replica";
+import type { Indexed } from "./constrained-resources.ts";
 import { exclusiveNodes } from "./exclusive-nodes.ts";
 import { tiedTo, topOf } from "./related-resources.ts";
 
 type ResourceTest = (resource: ResourceId) => boolean;
 
 /**
- * The returned test is true if the node may hold something that concerns the resource, and that the
- * scheduler cannot take into account: an operation without a result on a tied resource, or a
- * deleted resource, whose place any other may have taken.
+ * Returns the resources that the node may be changing unknown to the scheduler: those with an
+ * operation that has no result. Any resource may have taken the place of a deleted one.
  */
-export function affectedByHolders(
-  replica: Replica,
+export function unseenOn(
+  replica: Pick<Replica, "cib" | "index" | "ledger">,
   node: NodeName,
   holders: readonly Holder[],
-): ResourceTest {
+): readonly ResourceId[] | "any" {
   const local = holders.filter((one) => one.node === node || one.source === node);
   const { topOf: configured } = resourceIndex(replica);
   const hasDeleted =
     local.some(({ resource }) => !configured.has(configuredId(resource))) &&
     !leavesOrphansRunning(configurationOf(replica.cib.root));
-  if (hasDeleted || !replica.ledger.covered.has(node)) return () => true;
-  const unseen = local.filter(({ grant }) => grant !== undefined).map(({ resource }) => resource);
+  if (hasDeleted || !replica.ledger.covered.has(node)) return "any";
+  return local.filter(({ grant }) => grant !== undefined).map(({ resource }) => resource);
+}
+
+/** The returned test is true for the `unseen` resources, and for all that are tied to them. */
+export function affectedBy(unseen: readonly ResourceId[] | "any", replica: Indexed): ResourceTest {
+  if (unseen === "any") return () => true;
   const tied = tiedTo(replica, unseen);
   return (resource) => tied.has(topOf(replica, resource));
 }
@@ -60,7 +65,7 @@ export class LedgerAbsence {
     const known = this.#tests.get(node);
     if (known !== undefined) return known;
     const replica = this.#replica;
-    const isAffected = affectedByHolders(replica, node, this.#holders);
+    const isAffected = affectedBy(unseenOn(replica, node, this.#holders), replica);
     const local = this.#holders.filter((one) => one.node === node);
     const held = new Set(local.map(({ resource }) => configuredId(resource)));
     const { absent } = replica.nodes.get(node) ?? {};

@@ -3,7 +3,7 @@ import { clusterValue } from "@quorate/cib";
 import type { Time } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { EngineEffect } from "../io/engine-io.ts";
-import { schedulerInput } from "../snapshot/scheduler-input.ts";
+import { inputWithoutQuorum } from "../snapshot/scheduler-input.ts";
 import { RestartController } from "../local/restart-controller.ts";
 import type { EngineParts } from "./engine-parts.ts";
 
@@ -21,7 +21,7 @@ export class WithoutQuorum {
     if (liveness.quorumWaitLeftMs > 0) return;
     if (twoNode.keepsResources) return this.#restartInPlace(time);
     this.restarts = null;
-    const cib = schedulerInput(replica);
+    const cib = inputWithoutQuorum(replica);
     outages.onPolicyApplied(clusterValue(cib, "no-quorum-policy"));
     const isThisBoot = replica.nodes.get(node)?.bootId === bootId;
     if (noQuorum.tick(cib, this.#parts.noQuorumToken, time, isThisBoot))

@@ -1,18 +1,15 @@
 /**
  * A copy for which the only evidence is a failure must not cost the confirmed one. The scheduler
  * would count both, and stop both. So its input shows the possible copy as stopped, and lists it
- * for `planTransition`. The ledger keeps its holder. Source: docs/internals/interlock.md.
+ * among the facts. The ledger keeps its holder. Source: docs/internals/interlock.md.
  */
 import {
   type Cib,
   RECHECK_ATTRIBUTE,
   type XmlElement,
-  child,
   configurationOf,
   makeElement,
-  withAttribute,
 } from "@quorate/cib";
-import type { NodeName, ResourceId } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import { limitOf } from "@quorate/interlock";
 import { OCF_EXIT } from "@quorate/ocf";
@@ -33,33 +30,10 @@ import {
   isActive,
   resourceHistory,
 } from "@quorate/replica";
+import { type ListedCopy, type Place, factsOf, placeKey, withFacts } from "./facts.ts";
 
 export type CopyState = Pick<Replica, "nodes" | "ledger" | "notes">;
 
-export interface Place {
-  readonly resource: ResourceId;
-  readonly node: NodeName;
-}
-
-/** A copy in doubt, as the scheduler's input lists it. */
-export interface ListedCopy extends Place {
-  /**
-   * What ends the doubt. `fencing`: its node is lost. `nothing`: the cluster has no means, unless a
-   * failed stop gets the node fenced.
-   */
-  readonly needs: "probe" | "stop" | "fencing" | "nothing";
-  /** True if the input shows it as stopped. */
-  readonly isHidden: boolean;
-  /** Describes its last failure. */
-  readonly detail: string;
-  /** The call that a change of the parameters may correct, with the digest of its parameters. */
-  readonly rejected?: { readonly task: string; readonly digest: string };
-  readonly followsMaintenance?: true;
-  /** True if its stop has failed, and the node is to be fenced for that. */
-  readonly isFatal?: true;
-}
-
-const LIST = "quorate-doubtful";
 const STATE_CODES: ReadonlySet<number> = new Set([
   OCF_EXIT.ok,
   OCF_EXIT.notRunning,
@@ -87,8 +61,9 @@ export function withoutOutweighed(
   unconfirmed: readonly Place[],
   replica: CopyState,
 ): Cib {
-  const keys = new Set(unconfirmed.map(keyOf));
-  const isInDoubt = (place: Place): boolean => isDoubtful(replica, place) || keys.has(keyOf(place));
+  const keys = new Set(unconfirmed.map(placeKey));
+  const isInDoubt = (place: Place): boolean =>
+    isDoubtful(replica, place) || keys.has(placeKey(place));
   const detail = "its agent there cannot check that";
   const listed = unconfirmed
     .filter((one) => isOutweighed(cib, { ...one, isUnexpected: false }, replica, isInDoubt))
@@ -98,14 +73,10 @@ export function withoutOutweighed(
   return withListed(cib, listed);
 }
 
-export function listedCopies({ root }: Cib): readonly ListedCopy[] {
-  return (child(root, "status")?.children ?? []).flatMap(listOf);
-}
-
 /** Returns a test for the copies that the input shows as stopped. */
 export function hiddenIn(cib: Cib): (place: Place) => boolean {
-  const keys = new Set(listedCopies(cib).flatMap((one) => (one.isHidden ? keyOf(one) : [])));
-  return (place) => keys.has(keyOf(place));
+  const keys = new Set(factsOf(cib).doubtful.flatMap((one) => (one.isHidden ? placeKey(one) : [])));
+  return (place) => keys.has(placeKey(place));
 }
 
 /** In the result, `isHidden` says whether the copy may be hidden. */
@@ -188,14 +159,15 @@ function isDoubtful(replica: CopyState, place: Place): boolean {
 }
 
 function withListed(cib: Cib, copies: readonly ListedCopy[]): Cib {
+  if (copies.length === 0) return cib;
+  const all = new Map([...factsOf(cib).doubtful, ...copies].map((one) => [placeKey(one), one]));
   return [...Map.groupBy(copies, ({ node }) => node)].reduce(
-    (input, [node, local]) => changeNodeState(input, node, (state) => withListedOn(state, local)),
-    cib,
+    (input, [node, local]) => changeNodeState(input, node, (state) => withHidden(state, local)),
+    withFacts(cib, { doubtful: [...all.values()] }),
   );
 }
 
-function withListedOn(state: XmlElement, copies: readonly ListedCopy[]): XmlElement {
-  const list = new Map([...listOf(state), ...copies].map((one) => [one.resource, one]));
+function withHidden(state: XmlElement, copies: readonly ListedCopy[]): XmlElement {
   const hidden = new Map(copies.flatMap((one) => (one.isHidden ? [[one.resource, one]] : [])));
   const histories = historyOf(state).map((history) => {
     const needs = hidden.get(history.attributes["id"]!)?.needs;
@@ -204,11 +176,7 @@ function withListedOn(state: XmlElement, copies: readonly ListedCopy[]): XmlElem
     const isProbed = needs === "probe" || needs === "stop";
     return isProbed ? asUnverified(asAbsent(history)) : asAbsent(history);
   });
-  const listed = withAttribute(
-    withHistory(state, histories),
-    LIST,
-    JSON.stringify([...list.values()]),
-  );
+  const listed = withHistory(state, histories);
   // The scheduler no longer sees the failed stop, for which it would fence the node
   if (![...hidden.values()].some(({ isFatal }) => isFatal)) return listed;
   const attributes = new Map(transientAttributes(listed)).set(FENCE_REQUEST, "true");
@@ -238,12 +206,4 @@ function asAbsent(history: XmlElement): XmlElement {
     ...(recheck !== undefined && { [RECHECK_ATTRIBUTE]: recheck }),
   };
   return makeElement("lrm_resource", attributes, [probe]);
-}
-
-function listOf({ attributes }: XmlElement): readonly ListedCopy[] {
-  return attributes[LIST] === undefined ? [] : (JSON.parse(attributes[LIST]) as ListedCopy[]);
-}
-
-function keyOf({ resource, node }: Place): string {
-  return `${resource} ${node}`;
 }

@@ -1,7 +1,6 @@
 /**
- * Builds the scheduler's input from the replicated state. Every caller starts from this document,
- * and adds only its own knowledge, such as running operations. A node without quorum and a
- * prediction therefore get the same input as the DC. Only the DC applies all graph passes.
+ * Builds the planner's input from the replicated state: a CIB with facts (facts.ts). Every caller
+ * starts from this document, and adds only its own knowledge, such as running operations.
  */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
@@ -9,27 +8,31 @@ import { type Replica, asLost, changeNodeState, lastKnownCib } from "@quorate/re
 import { withoutFailedLeaving, withoutLeaveRequest } from "../node-state/leave-request.ts";
 import { withoutPrivateAttributes } from "../node-state/private-attributes.ts";
 import { withTimeZoneInForce } from "./rule-times.ts";
-import type { DeletionState } from "./deleted-holders.ts";
+import { NO_LEDGER_FACTS, withFacts } from "./facts.ts";
+import { type DcView, type LedgerState, ledgerFacts } from "./ledger-facts.ts";
 import { withPossibleCopies } from "./possible-copies.ts";
 import { withRechecks } from "./with-rechecks.ts";
 import { withStoppedNodes } from "../node-state/stopped-nodes.ts";
 import { withDeleted } from "./with-deleted.ts";
 import { withFormerOrders } from "./with-former-orders.ts";
 
-type InputState = Pick<
-  Replica,
-  "cib" | "nodes" | "featureLevel" | "localMarks" | "ledger" | "notes"
->;
+type InputState = LedgerState & Pick<Replica, "localMarks" | "notes">;
 
-export function schedulerInput(replica: InputState & DeletionState): Cib {
-  return withFormerOrders(withDeleted(editableInput(replica), replica), replica);
+export function schedulerInput(replica: InputState, dc: DcView | null = null): Cib {
+  return withFormerOrders(withDeleted(editableInput(replica, dc), replica), replica);
+}
+
+/** A node without quorum has no current ledger, and acts only on its own resources. */
+export function inputWithoutQuorum(replica: InputState): Cib {
+  return withFacts(schedulerInput(replica), NO_LEDGER_FACTS);
 }
 
 /** Returns the input without deleted resources, for a client who reads it or tries changes on it. */
-export function editableInput(replica: InputState): Cib {
+export function editableInput(replica: InputState, dc: DcView | null = null): Cib {
   const known = withoutFailedLeaving(withoutPrivateAttributes(lastKnownCib(replica)), replica);
   const judged = withPossibleCopies(withRechecks(known, replica.notes.rechecks), replica);
-  return withTimeZoneInForce(withStoppedNodes(judged, replica), replica.featureLevel);
+  const cib = withTimeZoneInForce(withStoppedNodes(judged, replica), replica.featureLevel);
+  return withFacts(cib, ledgerFacts(replica, dc));
 }
 
 /** Returns the scheduler's input as it would be after the node's loss was committed. */

@@ -6,7 +6,7 @@ import { type Cib, attribute, makeCib } from "@quorate/cib";
 import type { NodeName, Time, WallMs } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 import type { DecisionInBrief } from "../io/effects.ts";
-import { assumingLost, schedulerInput } from "../snapshot/scheduler-input.ts";
+import { assumingLost, inputWithoutQuorum } from "../snapshot/scheduler-input.ts";
 import type { TwoNodeContext } from "./context.ts";
 
 /** The pause before a scheduler run that failed is repeated. */
@@ -47,7 +47,7 @@ export class FencingOrder {
     if (known?.epoch === epoch && wallMs < (known.answer.recheckAtMs ?? Infinity)) return;
     const token = nextSchedulerToken();
     this.#question = { epoch, token, answer: null };
-    const { root } = assumingLost(schedulerInput(logEnd), peer, "it does not respond");
+    const { root } = assumingLost(inputWithoutQuorum(logEnd), peer, "it does not respond");
     const attributes = { ...root.attributes, "have-quorum": "1", "dc-uuid": config.node };
     out.effect({ kind: "schedule", token, cib: makeCib({ ...root, attributes }), wallMs });
   }

@@ -14,12 +14,12 @@ import { requestAction } from "./find-or-create-action.ts";
 
 export interface Amendment {
   /**
-   * After a `stop` or `demote`, the copy regains its role if it can. With `pin` it stays as it is,
-   * like an unmanaged resource. With `ban` it may not run on the node, and with `ban-promotion`
-   * no instance of its clone is promoted there.
+   * After a `stop` or `demote`, the copy regains its role if it can. With `pin` it stays as it is.
+   * With `ban` it may not run on the node, and with `ban-promotion` no instance of its clone is
+   * promoted there.
    */
   readonly kind: "stop" | "demote" | "pin" | "ban" | "ban-promotion";
-  /** The id that the copy's actions have. */
+  /** The id that the copy's actions have. A ban may also name any configured resource. */
   readonly resource: ResourceId;
   readonly node: NodeName;
   readonly reason: string;
@@ -29,19 +29,25 @@ export interface Amendment {
 export function applyAmendments(cluster: Cluster, amendments: readonly Amendment[]): void {
   if (amendments.length === 0) return;
   const byId = groupedBy(cluster.allResources, displayId);
+  const byConfigId = groupedBy(cluster.allResources, ({ configId }) => configId);
+  const named = ({ kind, resource }: Amendment): readonly Resource[] =>
+    byId.get(resource) ?? (kind === "ban" ? byConfigId.get(resource) : undefined) ?? [];
   const pinned = new Map<Resource, readonly Node[]>();
-  for (const amendment of amendments)
-    for (const resource of byId.get(amendment.resource) ?? []) {
+  // A pin overrules the demand for a stop
+  const rank = ({ kind }: Amendment): number => (kind === "pin" ? 0 : 1);
+  for (const amendment of amendments.toSorted((a, b) => rank(a) - rank(b)))
+    for (const resource of named(amendment)) {
       const { kind, reason } = amendment;
       if (kind === "ban" || kind === "ban-promotion") {
-        const node = cluster.nodes.find(({ name }) => name === amendment.node)!;
+        const node = cluster.nodes.find(({ name }) => name === amendment.node);
+        if (node === undefined) continue;
         if (kind === "ban") addNodeScore(cluster, resource, node.index, ban("order", reason));
         else banPromotion(cluster, topOf(resource), [node], { id: "", text: reason });
         continue;
       }
       const nodes = [...resource.runningOn, ...resource.danglingSources];
       const node = nodes.find(({ name }) => name === amendment.node);
-      if (node === undefined || (!resource.managed && resource.amended === null)) continue;
+      if (node === undefined || !resource.managed) continue;
       amend(cluster, resource, node, { kind, reason });
       if (kind === "pin") pinned.set(resource, [...(pinned.get(resource) ?? []), node]);
     }
@@ -53,7 +59,7 @@ export function applyAmendments(cluster: Cluster, amendments: readonly Amendment
  * dependent cannot. Call after the constraints have been read.
  */
 export function avoidPinned(cluster: Cluster): void {
-  for (const pinned of cluster.allResources.filter(({ amended }) => amended === "pin")) {
+  for (const pinned of cluster.allResources.filter((one) => one.pinned)) {
     const text = `${displayId(pinned)} is held there`;
     const owners = new Set([pinned, pinned.parent ?? pinned, topOf(pinned)]);
     for (const colocation of [...owners].flatMap(({ thisWith }) => thisWith)) {
@@ -90,7 +96,7 @@ function banPromotion(
 
 /** True for the one kind of operation that changes a pinned resource. */
 export function stopsUnpinnedCopy({ resource, task, node, dangling }: PlannedAction): boolean {
-  if (resource?.amended !== "pin" || task !== "stop" || node === null) return false;
+  if (resource?.pinned !== true || task !== "stop" || node === null) return false;
   return !dangling && !resource.runningOn.includes(node);
 }
 
@@ -104,7 +110,7 @@ function stopOtherCopies(cluster: Cluster, resource: Resource, pinned: readonly 
     if (pinned.includes(node)) continue;
     runningOn.splice(runningOn.indexOf(node), 1);
     const stop = requestAction(cluster, { resource, task: "stop", node, optional: false });
-    // `requestAction` makes the actions of an unmanaged resource optional
+    // `requestAction` makes the actions of a pinned resource optional
     stop.optional = false;
     stop.reason = "being multiply active";
   }
@@ -116,14 +122,15 @@ function amend(
   node: Node,
   { kind, reason }: { readonly kind: "stop" | "demote" | "pin"; readonly reason: string },
 ): void {
-  if (kind === "pin" || [null, "demote"].includes(resource.amended)) resource.amended = kind;
+  resource.amendmentReason ??= reason;
   if (kind === "pin") {
-    resource.managed = false;
-    const term = { source: "unmanaged", id: "", score: INFINITY, text: reason };
+    resource.pinned = true;
+    const term = { source: "pin", id: "", score: INFINITY, text: reason };
     for (const { index } of resource.runningOn) addNodeScore(cluster, resource, index, term);
     return;
   }
+  if (resource.pinned) return;
+  if (resource.amended !== "stop") resource.amended = kind;
   resource.mayMigrate = false;
-  resource.amendmentReason ??= reason;
   requestAction(cluster, { resource, task: kind, node, optional: false });
 }

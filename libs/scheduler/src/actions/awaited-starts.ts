@@ -5,6 +5,7 @@
  * it does not decide while its own operations run.
  */
 import type { Cluster } from "../model/cluster.ts";
+import { mayChange } from "../model/resource.ts";
 import type { Resource } from "../model/working-types.ts";
 
 export function replanAwaitedStarts(cluster: Cluster): void {
@@ -22,8 +23,9 @@ export function replanAwaitedStarts(cluster: Cluster): void {
 }
 
 function staysWhileStarting(resource: Resource): boolean {
-  const { isStartAwaited, managed, failed, runningOn, assigned, actions } = resource;
-  if (!isStartAwaited || !managed || failed || resource.nextRole === "Stopped") return false;
+  const { isStartAwaited, failed, runningOn, assigned, actions } = resource;
+  if (!isStartAwaited || !mayChange(resource) || failed || resource.nextRole === "Stopped")
+    return false;
   const mustStop = actions.some(({ task, optional }) => task === "stop" && !optional);
   return !mustStop && runningOn.length === 1 && runningOn[0] === assigned;
 }

@@ -7,6 +7,7 @@ import { isAddressedByHost } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { groupedBy } from "../model/group-by.ts";
 import { isAvailable } from "../model/node.ts";
+import { mayChange } from "../model/resource.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { agentChanged } from "../read/resource-definition.ts";
@@ -80,7 +81,7 @@ function compareHistory(
   recorded: RecordedHistory,
 ): void {
   if (resource.orphan) {
-    if (resource.unique && resource.managed && cluster.options.stopOrphanResources)
+    if (resource.unique && mayChange(resource) && cluster.options.stopOrphanResources)
       planCleanup(cluster, resource, node);
     return;
   }
@@ -215,7 +216,7 @@ function planRestart(cluster: Cluster, resource: Resource, reason: string): void
  * or demote turns out to be required.
  */
 function planReload(cluster: Cluster, resource: Resource, node: Node): void {
-  if (!resource.managed || resource.failed) return;
+  if (!mayChange(resource) || resource.failed) return;
   if (resource.startPending) {
     requestAction(cluster, { resource, task: "stop", node, optional: false }).reason =
       DEFINITION_CHANGE;

@@ -7,7 +7,7 @@ import { runsInBundle } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { anyManaged, canFence } from "../model/cluster.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
-import { requiresFencing, topOf } from "../model/resource.ts";
+import { mayChange, requiresFencing, topOf } from "../model/resource.ts";
 import { attach } from "../order/add-ordering.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { delayByPriority } from "../read/node-priorities.ts";
@@ -105,7 +105,7 @@ function orderAroundFencing(
   fence: PlannedAction,
   node: Node,
 ): void {
-  if (!resource.managed) return;
+  if (!mayChange(resource)) return;
   for (const child of resource.children) orderAroundFencing(cluster, child, fence, node);
   if (resource.kind !== "primitive") return;
   orderStarts(cluster, resource, fence, node);
@@ -195,7 +195,7 @@ function planShutdown(cluster: Cluster, node: Node): PlannedAction {
   for (const stop of cluster.actions.all) {
     const { resource } = stop;
     if (resource === null || stop.node !== node || stop.task !== "stop") continue;
-    if (resource.maintenance || node.maintenance || (!resource.managed && !resource.blocked))
+    if (resource.maintenance || node.maintenance || (!mayChange(resource) && !resource.blocked))
       continue;
     stop.optional = false;
     storeOrdering(cluster, stop, shutdown, ORDER.optional | ORDER.runnableLeft);

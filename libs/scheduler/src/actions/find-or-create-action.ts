@@ -6,7 +6,7 @@ import type { Cluster } from "../model/cluster.ts";
 import { canFence, markForFencing } from "../model/cluster.ts";
 import type { OperationOptions } from "../model/resource-definition-types.ts";
 import type { Node, Notification, PlannedAction, Resource } from "../model/working-types.ts";
-import { isActive } from "../model/resource.ts";
+import { isActive, mayChange } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { operationOptions } from "../read/operations.ts";
 
@@ -84,7 +84,7 @@ export function requestAction(
     );
   if (node !== null) action.node ??= node;
   if (!optional) action.optional = false;
-  if (!resource.managed && action.node !== null && !action.pseudo && intervalMs === 0)
+  if (!mayChange(resource) && action.node !== null && !action.pseudo && intervalMs === 0)
     action.optional = true;
   if (!action.pseudo) updateRunnable(cluster, action, resource);
   return action;
@@ -175,7 +175,7 @@ function updateRunnable(cluster: Cluster, action: PlannedAction, resource: Resou
   const comesUp = node.kind === "guest" && !node.requiresReset;
   if (!action.onDc && !node.online && !comesUp) {
     action.runnable = false;
-    if (action.task === "stop" && resource.managed && !node.unclean && action.intervalMs === 0)
+    if (action.task === "stop" && mayChange(resource) && !node.unclean && action.intervalMs === 0)
       markForFencing(node, "stop is unrunnable");
     return;
   }

@@ -4,6 +4,7 @@
  */
 import { ORDER, setExtraMeta } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
+import { mayChange } from "../model/resource.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { planCleanup } from "./definition-changes.ts";
@@ -14,7 +15,7 @@ import { requestAction } from "./find-or-create-action.ts";
  * still force a stop and start instead.
  */
 export function mayMigrate(resource: Resource, current: Node | null): boolean {
-  if (!resource.mayMigrate || !resource.managed || resource.failed || resource.startPending)
+  if (!resource.mayMigrate || !mayChange(resource) || resource.failed || resource.startPending)
     return false;
   return (
     current !== null && !current.unclean && resource.assigned !== null && !resource.assigned.unclean

@@ -9,7 +9,7 @@ import type { Cluster } from "../model/cluster.ts";
 import { markForFencing } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";
 import type { Node, PlannedAction, Replica, Resource } from "../model/working-types.ts";
-import { guestOf, isFenceDevice, leavesOf, topOf } from "../model/resource.ts";
+import { guestOf, isFenceDevice, leavesOf, mayChange, topOf } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import { connectionState } from "../order/remote-orderings.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
@@ -65,7 +65,7 @@ function hasStandingFailure(resource: Resource, node: Node): boolean {
 function hasChangeToComplete(resource: Resource, node: Node, isRechecked: boolean): boolean {
   const { partialMigration: migration, danglingSources, actions, runningOn } = resource;
   const reasons = actions.filter(({ intervalMs }) => intervalMs === 0).map(({ reason }) => reason);
-  if (!resource.managed || reasons.includes(UNKNOWN_PARAMETERS)) return false;
+  if (!mayChange(resource) || reasons.includes(UNKNOWN_PARAMETERS)) return false;
   if (!isRechecked && reasons.includes(DEFINITION_CHANGE) && runningOn.includes(node)) return true;
   return [migration?.source, migration?.target, ...danglingSources].includes(node);
 }

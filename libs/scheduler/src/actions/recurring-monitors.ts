@@ -4,6 +4,7 @@
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { OperationConfig } from "../model/resource-definition-types.ts";
+import { mayChange } from "../model/resource.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { turnIntoCancel } from "./definition-changes.ts";
@@ -26,7 +27,7 @@ export function planRecurring(cluster: Cluster, resource: Resource): void {
   if (
     node !== null &&
     !node.maintenance &&
-    (resource.nextRole !== "Stopped" || !resource.managed)
+    (resource.nextRole !== "Stopped" || !mayChange(resource))
   ) {
     const start = requestAction(cluster, { resource, task: "start", node, optional: true });
     for (const operation of operations)
@@ -91,7 +92,7 @@ function planWhileActive(
   });
   if (!start.runnable || !node.online || node.unclean) monitor.runnable = false;
   if (resource.nextRole === "Promoted") monitor.targetRc = 8;
-  if (!resource.managed) return;
+  if (!mayChange(resource)) return;
   const flags = ORDER.impliesThen | ORDER.runnableLeft;
   storeOrdering(cluster, [resource, "start"], monitor, flags);
   storeOrdering(cluster, [resource, "reload-agent"], monitor, flags);
@@ -167,14 +168,14 @@ function monitorAbsence(
     optional,
   });
   monitor.targetRc = 7;
-  if (resource.managed) {
+  if (mayChange(resource)) {
     const probe = exists(resource, { ...operation, name: "monitor", intervalMs: 0 }, node);
     if (probe !== null) storeOrdering(cluster, probe, monitor, ORDER.runnableLeft);
   }
   const stops = resource.actions.filter((action) => action.task === "stop" && action.node === node);
   for (const stop of stops) {
     if (!stop.runnable) monitor.runnable = false;
-    if (resource.managed)
+    if (mayChange(resource))
       storeOrdering(cluster, stop, monitor, ORDER.impliesThen | ORDER.runnableLeft);
     else if (!stop.optional) monitor.optional = true;
   }

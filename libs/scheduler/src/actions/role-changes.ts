@@ -4,7 +4,7 @@
  */
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, Resource } from "../model/working-types.ts";
-import { currentNode } from "../model/resource.ts";
+import { currentNode, mayChange } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { isMultiplyActive } from "../read/history/active-resources.ts";
 import type { Role } from "../types.ts";
@@ -185,7 +185,7 @@ function planStops(cluster: Cluster, resource: Resource, optional: boolean): voi
     });
     if (resource.assigned === null) stop.reason = "node availability";
     else if (resource.stopUnexpected && resource.restarting) stop.reason = "being multiply active";
-    if (!resource.managed) stop.runnable = false;
+    if (!mayChange(resource)) stop.runnable = false;
     orderBeforeUnfencing(cluster, stop);
     if (cluster.options.removeAfterStop) planCleanup(cluster, resource, node, optional);
   }

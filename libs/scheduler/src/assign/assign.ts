@@ -8,7 +8,7 @@ import { asDependent, asPrimary } from "../constraints/effective-colocations.ts"
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
 import type { Colocation, Node, Resource } from "../model/working-types.ts";
-import { currentNode } from "../model/resource.ts";
+import { currentNode, mayChange } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { INFINITY } from "../model/score.ts";
 import { ban } from "../read/resources.ts";
@@ -83,7 +83,7 @@ function assignPrimitive(
   if (cluster.options.fencingEnabled && !cluster.haveFenceDevice) resource.managed = false;
   // An unmanaged resource stays on its current node, even if a colocation has just cancelled the
   // resource's assignment.
-  if (resource.provisional || !resource.managed) {
+  if (resource.provisional || !mayChange(resource)) {
     const { node, reason } = choose(cluster, resource, preferred);
     if (node === null && tentative) leaveUnassigned(resource, reason);
     else finalizeAssignment(resource, node, reason);
@@ -139,9 +139,10 @@ function choose(
   resource: Resource,
   preferred: Node | null,
 ): { readonly node: Node | null; readonly reason: string } {
-  if (!resource.managed) {
+  if (!mayChange(resource)) {
     resource.nextRole = resource.role;
     const node = currentNode(resource);
+    if (resource.pinned) return { node, reason: `it is held there: ${resource.amendmentReason}` };
     const reason =
       node === null ? "it is not managed and does not run" : "it runs there and is not managed";
     return { node, reason };

@@ -8,7 +8,7 @@ import { applyLocations } from "../constraints/location.ts";
 import { placedParts } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, Resource } from "../model/working-types.ts";
-import { cloneOf, guestOf, leavesOf } from "../model/resource.ts";
+import { cloneOf, guestOf, leavesOf, mayChange } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import { addScores, INFINITY } from "../model/score.ts";
 import { countsFailures, effectiveFailCount } from "../read/history/fail-counts.ts";
@@ -40,7 +40,7 @@ function addStickiness(cluster: Cluster, leaf: Resource): void {
   if (cluster.options.ignoresStickiness === true) return;
   const { stickiness } = leaf.settings;
   const [node, other] = leaf.runningOn;
-  if (!leaf.managed || stickiness < 1 || node === undefined || other !== undefined) return;
+  if (!mayChange(leaf) || stickiness < 1 || node === undefined || other !== undefined) return;
   if (!cluster.options.symmetricCluster && !leaf.scores.has(node.index)) return;
   addNodeScore(cluster, leaf, node.index, {
     source: "stickiness",
@@ -157,7 +157,7 @@ const CONNECTION_SCORE = 10_000;
 
 function colocateReplicas(cluster: Cluster, bundle: Resource): void {
   const colocate = (dependent: Resource | null, primary: Resource, score: number): void => {
-    if (dependent === null || !dependent.managed) return;
+    if (dependent === null || !mayChange(dependent)) return;
     addColocation(cluster, {
       id: bundle.id,
       score,

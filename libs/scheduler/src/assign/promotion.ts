@@ -8,7 +8,7 @@ import type { CloneSettings } from "../model/resource-definition-types.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { isAvailable } from "../model/node.ts";
 import type { Node, PromotionState, Resource } from "../model/working-types.ts";
-import { leavesOf } from "../model/resource.ts";
+import { leavesOf, mayChange } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { INFINITY, addScores, scoreText } from "../model/score.ts";
 import { banEverywhere } from "../read/resources.ts";
@@ -160,7 +160,7 @@ function addClonePreferences(
   if (ticket !== undefined) banEverywhere(cluster, clone, ticket);
   for (const { instance, promotion, node } of contenders) {
     if (ticket !== undefined) promotion.terms.push(ticket);
-    if (!instance.managed && nextRoleOf(instance) === "Promoted") promotion.index = INFINITY;
+    if (!mayChange(instance) && nextRoleOf(instance) === "Promoted") promotion.index = INFINITY;
     else if (promotion.index >= 0 && node !== null)
       promotion.index = indexOnNode(clone, node, promotion);
   }
@@ -205,7 +205,7 @@ function promoteBest(
     const obstacle =
       promotion.index < 0
         ? lowest(promotion)
-        : promoted >= settings.promotedMax && clone.managed
+        : promoted >= settings.promotedMax && mayChange(clone)
           ? `promoted-max is ${settings.promotedMax} and other instances outrank ` +
             `its promotion score of ${scoreText(promotion.index)}`
           : obstacleTo(cluster, clone, contender, node === null ? 0 : (perNode.get(node) ?? 0));
@@ -274,14 +274,15 @@ function obstacleOf(
 ): string | null {
   if (node === null) return "it does not run";
   const isPromoted = roleOf(resource) === "Promoted";
-  if (!resource.managed) return isPromoted ? null : "it is not managed";
+  if (!mayChange(resource))
+    return isPromoted ? null : `it is ${resource.pinned ? "held" : "not managed"}`;
   if (priority < 0) return `its priority is ${scoreText(priority)}`;
   if (!isAvailable(node)) return `${node.name} is unavailable`;
   const container = node.kind === "guest" ? (node.connection?.container ?? null) : null;
   if (container !== null && container.assigned === null)
     return `${container.id}, which hosts ${node.name}, is not running`;
   if (!clone.scores.has(node.index)) return `${clone.id} is not allowed on ${node.name}`;
-  if (there >= (clone.clone?.promotedNodeMax ?? 0) && clone.managed)
+  if (there >= (clone.clone?.promotedNodeMax ?? 0) && mayChange(clone))
     return `promoted-node-max is ${clone.clone?.promotedNodeMax ?? 0}`;
   const frozen = !cluster.haveQuorum && cluster.options.noQuorumPolicy === "freeze" && !isPromoted;
   return frozen ? "the cluster has no quorum and no-quorum-policy is freeze" : null;

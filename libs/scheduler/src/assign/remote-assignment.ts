@@ -6,7 +6,7 @@ import { addColocation } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";
 import type { Node, Resource } from "../model/working-types.ts";
-import { guestOf, isFenceDevice } from "../model/resource.ts";
+import { guestOf, isFenceDevice, mayChange } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
 import { ban } from "../read/resources.ts";
 
@@ -15,7 +15,7 @@ import { ban } from "../read/resources.ts";
  * (see libs/scheduler/rules/2-assignment.md C13, D12).
  */
 export function addContainerCriteria(cluster: Cluster, resource: Resource): void {
-  if (!resource.managed) return;
+  if (!mayChange(resource)) return;
   if (resource.container !== null && resource.remoteNode?.inBundle !== true)
     stayWithContainer(cluster, resource, resource.container);
   if (resource.remoteNode !== null)

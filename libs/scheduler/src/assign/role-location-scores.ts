@@ -4,7 +4,7 @@
  */
 import type { Cluster } from "../model/cluster.ts";
 import type { Colocation, Node, Resource } from "../model/working-types.ts";
-import { leavesOf } from "../model/resource.ts";
+import { leavesOf, mayChange } from "../model/resource.ts";
 import { INFINITY, addScores } from "../model/score.ts";
 import { pullLimit } from "./unpinned-scores.ts";
 
@@ -62,6 +62,6 @@ export function applyRoleLocation(
  */
 function scoreOnNode(instance: Resource, place: Node): number {
   const leaf = leavesOf(instance).find((one) => one.assigned === place) ?? instance;
-  if (!leaf.managed) return place.baseScore;
+  if (!mayChange(leaf)) return place.baseScore;
   return leaf.scores.has(place.index) ? leaf.scores.get(place.index) : 0;
 }

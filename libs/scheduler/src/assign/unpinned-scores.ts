@@ -4,7 +4,7 @@
  * Source: `unmanaged-dependent` in docs/reference/pacemaker-differences.md.
  */
 import { asPrimary } from "../constraints/effective-colocations.ts";
-import { leavesOf } from "../model/resource.ts";
+import { leavesOf, mayChange } from "../model/resource.ts";
 import type { ScoreTable } from "../model/score-table.ts";
 import { INFINITY, addScores } from "../model/score.ts";
 import type { Resource } from "../model/working-types.ts";
@@ -15,9 +15,9 @@ export function unpinnedScores(resource: Resource): ScoreTable {
   for (const { index, baseScore, isRecordedByQuorate } of resource.runningOn) {
     if (!isRecordedByQuorate || scores.get(index) < INFINITY) continue;
     const terms = resource.terms.flatMap(({ node, term }) => (node === index ? [term] : []));
-    const others = terms.filter(({ source }) => source !== "unmanaged");
+    const others = terms.filter(({ source }) => source !== "unmanaged" && source !== "pin");
     if (others.length === terms.length) continue;
-    const stickiness = resource.managed ? 0 : Math.max(resource.settings.stickiness, 0);
+    const stickiness = mayChange(resource) ? 0 : Math.max(resource.settings.stickiness, 0);
     const sum = others.reduce((total, { score }) => addScores(total, score), baseScore);
     scores = scores.copy();
     scores.set(index, addScores(sum, stickiness));
@@ -39,5 +39,5 @@ export function pullLimit(
   const tied = new Set([clone]);
   // The iteration also visits the resources that it adds
   for (const one of tied) for (const { dependent } of asPrimary(one)) tied.add(dependent);
-  return [...tied].flatMap(leavesOf).every(({ managed }) => managed) ? INFINITY : own;
+  return [...tied].flatMap(leavesOf).every(mayChange) ? INFINITY : own;
 }

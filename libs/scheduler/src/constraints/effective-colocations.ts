@@ -5,6 +5,7 @@
  */
 import { replicaOfContainer } from "../model/bundle.ts";
 import { INFINITY } from "../model/score.ts";
+import { mayChange } from "../model/resource.ts";
 import type { Colocation, Resource } from "../model/working-types.ts";
 import { insertColocation } from "./colocation.ts";
 import type { ColocationSide } from "./colocation.ts";
@@ -67,7 +68,7 @@ function takesFromBundle(resource: Resource, bundle: Resource): boolean {
 /** Members after an unmanaged one need the group's mandatory colocations themselves. */
 function behindUnmanaged(group: Resource, member: Resource): List {
   if (group.thisWith.length === 0) return group.thisWith;
-  const first = group.children.find((one) => one === member || !one.managed);
+  const first = group.children.find((one) => one === member || !mayChange(one));
   return first === member ? [] : group.thisWith.filter(({ score }) => score >= INFINITY);
 }
 

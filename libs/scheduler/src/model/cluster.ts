@@ -1,6 +1,7 @@
 /**
  * The scheduler's working state, which is built for each scheduler run and discarded afterwards.
  */
+import { mayChange } from "./resource.ts";
 import type { XmlElement } from "@quorate/cib";
 import type { IdIndex } from "../read/attribute-sets.ts";
 import type { HistoryIndex } from "../read/history/history-index.ts";
@@ -171,7 +172,7 @@ export function markForFencing(node: Node, reason: string, cause: string | null 
   const { connection } = node;
   if (node.kind === "guest") {
     const container = connection?.container ?? connection;
-    if (container === null || container.failed || !container.managed) return;
+    if (container === null || container.failed || !mayChange(container)) return;
     container.failed = true;
     container.mustStop = true;
     node.requiresReset = true;
@@ -185,7 +186,5 @@ export function markForFencing(node: Node, reason: string, cause: string | null 
 
 /** True if any resource is managed. A managed group or clone counts even if its members are not. */
 export function anyManaged(resources: readonly Resource[]): boolean {
-  return resources.some(
-    ({ managed, amended, children }) => managed || amended === "pin" || anyManaged(children),
-  );
+  return resources.some(({ managed, children }) => managed || anyManaged(children));
 }

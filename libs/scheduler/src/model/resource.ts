@@ -23,6 +23,11 @@ export function wholeOf(resource: Resource): Resource {
   return top.parent ?? top;
 }
 
+/** False if the decision must leave the resource as it is, because it is unmanaged or pinned. */
+export function mayChange({ managed, pinned }: Resource): boolean {
+  return managed && !pinned;
+}
+
 export function isAncestor(ancestor: Resource, resource: Resource): boolean {
   for (let at = resource.parent; at !== null; at = at.parent) if (at === ancestor) return true;
   return false;
@@ -122,5 +127,5 @@ export function displayId(resource: Resource): string {
 
 /** True if the resource may be active. A resource on an unclean node counts as active. */
 export function isActive(resource: Resource): boolean {
-  return resource.runningOn.some((node) => node.unclean || node.online || !resource.managed);
+  return resource.runningOn.some((node) => node.unclean || node.online || !mayChange(resource));
 }

@@ -258,9 +258,11 @@ export interface Resource {
   /** For a clone with notify=true, the tasks that its instances are notified of. */
   readonly notifiedTasks: NotifiedTask[];
   reload: boolean;
-  /** The amendment that applies to this copy: see amendments.ts. */
-  amended: "stop" | "demote" | "pin" | null;
-  /** Why the caller demands a stop or demotion. */
+  /** True if the caller keeps this managed copy as it is: see amendments.ts. */
+  pinned: boolean;
+  /** The step that the caller demands of this copy. */
+  amended: "stop" | "demote" | null;
+  /** Why the caller pins the copy, or demands that step. */
   amendmentReason: string | null;
   stopUnexpected: boolean;
   restarting: boolean;

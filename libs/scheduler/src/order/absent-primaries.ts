@@ -17,7 +17,7 @@ import { promotionScore } from "../assign/promotion-scores.ts";
 import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import { leavesOf, topOf } from "../model/resource.ts";
+import { leavesOf, mayChange, topOf } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import { INFINITY } from "../model/score.ts";
 import type { Colocation, Node, Resource } from "../model/working-types.ts";
@@ -182,7 +182,7 @@ function mayHidePrimary(clone: Resource, node: Node): boolean {
 function blockedMembers(clone: Resource): readonly AbsentPrimary[] {
   return clone.children
     .map(leavesOf)
-    .filter((leaves) => leaves.some(({ managed }) => !managed))
+    .filter((leaves) => leaves.some((one) => !mayChange(one)))
     .flat()
     .flatMap((leaf): readonly AbsentPrimary[] => {
       const node = leaf.runningOn.length === 0 ? blockedNode(leaf) : null;
@@ -197,7 +197,7 @@ function blockedMembers(clone: Resource): readonly AbsentPrimary[] {
 function blockedNode(instance: Resource): Node | null {
   const leaves = leavesOf(instance);
   // A ban does not move an instance that has an unmanaged member
-  if (leaves.some((leaf) => !leaf.managed || willRun(leaf))) return null;
+  if (leaves.some((leaf) => !mayChange(leaf) || willRun(leaf))) return null;
   const actions = leaves.flatMap((leaf) => leaf.actions);
   return actions.find(({ task, runnable }) => task === "start" && !runnable)?.node ?? null;
 }
@@ -222,15 +222,15 @@ function blockedPromotions(cluster: Cluster, clone: Resource): readonly AbsentPr
   if (clone.clone?.promotable !== true) return [];
   const leaves = leavesOf(clone);
   const all = [...new Set(leaves.flatMap(({ assigned }) => assigned ?? []))];
-  const promoted = leaves.flatMap(({ managed, nextRole, assigned }) =>
-    managed && nextRole === "Promoted" ? (assigned ?? []) : [],
-  );
+  const promoted = leaves
+    .filter(mayChange)
+    .flatMap(({ nextRole, assigned }) => (nextRole === "Promoted" ? (assigned ?? []) : []));
   const current = leaves.flatMap(({ role, runningOn }) => (role === "Promoted" ? runningOn : []));
   return asDependent(clone)
     .filter((one) => isMandatoryOnNode(one) && one.dependentRole === "Promoted")
     .flatMap(({ primary }) => {
       // Work on an unmanaged primary demotes nothing, but no new promotion may rely on it
-      const isUnmanaged = leavesOf(primary).every(({ managed }) => !managed);
+      const isUnmanaged = leavesOf(primary).every((one) => !mayChange(one));
       const lacksPrimary = (node: Node): boolean =>
         !(isUnmanaged && current.includes(node)) && isAbsent(cluster, primary, node);
       const about = {
@@ -295,10 +295,10 @@ function isAbsent({ known }: Cluster, primary: Resource, node: Node): boolean {
   const isClone = primary.kind === "clone";
   // A mandatory colocation needs the last member of a group, but any member of a cloned group
   const leaves = isClone ? leavesOf(primary) : leavesOf(primary).slice(-1);
-  if (primary.kind === "bundle" || (!isClone && leaves.every(({ managed }) => !managed)))
+  if (primary.kind === "bundle" || (!isClone && leaves.every((one) => !mayChange(one))))
     return false;
   // An unmanaged instance keeps running even without an assignment
-  if (leaves.some(({ managed, runningOn }) => !managed && runningOn.includes(node))) return false;
+  if (leaves.some((one) => !mayChange(one) && one.runningOn.includes(node))) return false;
   const assigned = leaves.filter((leaf) => leaf.assigned === node);
   if (assigned.some(willRun) || (assigned.length === 0 && !isClone)) return false;
   // Until it has been probed, as after a cleanup, the primary may well be running

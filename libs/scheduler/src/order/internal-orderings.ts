@@ -6,7 +6,7 @@ import { orderAroundUnfencing } from "../actions/unfencing.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Resource } from "../model/working-types.ts";
-import { cloneOf, guestOf } from "../model/resource.ts";
+import { cloneOf, guestOf, mayChange } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { orderBundle } from "./bundle-orderings.ts";
 import { orderByLoad } from "./utilization-orderings.ts";
@@ -52,7 +52,7 @@ export function addInternalOrderings(cluster: Cluster, resource: Resource): void
 }
 
 function orderPrimitive(cluster: Cluster, resource: Resource): void {
-  if (!resource.managed) return;
+  if (!mayChange(resource)) return;
   storeOrdering(cluster, [resource, "stop"], [resource, "start"], optional | impliesThen | restart);
   if (cloneOf(resource)?.clone?.promotable === true || rank(resource.role) > rank("Unpromoted")) {
     storeOrdering(cluster, [resource, "demote"], [resource, "stop"], promotedImpliesFirst);

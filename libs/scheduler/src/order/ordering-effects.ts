@@ -9,7 +9,7 @@ import { ORDER } from "../model/action.ts";
 import { hasParts, insideOrSelf, partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, Ordering, PlannedAction, Resource } from "../model/working-types.ts";
-import { highestRole } from "../model/resource.ts";
+import { highestRole, mayChange } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { attach } from "./add-ordering.ts";
 import type { View } from "./collective-action-flags.ts";
@@ -184,7 +184,7 @@ function isStuckStop(action: PlannedAction): boolean {
     action.task === "stop" &&
     !action.runnable &&
     action.resource !== null &&
-    !action.resource.managed &&
+    !mayChange(action.resource) &&
     action.resource.blocked
   );
 }
@@ -415,7 +415,8 @@ function applyAsymmetrical(next: PlannedAction, { first, view }: Effect): void {
 function applyRestart(next: PlannedAction, first: PlannedAction): void {
   if (first.resource?.kind !== "primitive" || next.resource?.kind !== "primitive") return;
   const triggered =
-    !next.optional || (!next.runnable && next.resource.managed && first.resource === next.resource);
+    !next.optional ||
+    (!next.runnable && mayChange(next.resource) && first.resource === next.resource);
   if (!triggered) return;
   if (first.runnable || !next.optional) clearOptional(first, next);
   if (!next.migratable) clearMigratable(first, next);

@@ -187,6 +187,7 @@ export function createResource(
     actions: [],
     notifiedTasks: [],
     reload: false,
+    pinned: false,
     amended: null,
     amendmentReason: null,
     stopUnexpected: false,

@@ -10,7 +10,7 @@ import type { Cluster } from "../model/cluster.ts";
 import { nodeContext } from "../model/cluster.ts";
 import type { Node, Ordering, PlannedAction, Resource } from "../model/working-types.ts";
 import type { StuckWarning } from "../types.ts";
-import { cloneOf, displayId } from "../model/resource.ts";
+import { cloneOf, displayId, mayChange } from "../model/resource.ts";
 import { viewOf } from "../order/collective-action-flags.ts";
 import { resourceParameters } from "../read/operations.ts";
 import { explainAction } from "./action-reasons.ts";
@@ -120,7 +120,7 @@ function isEmitted(action: PlannedAction): boolean {
   if (!action.runnable || (action.optional && !action.printed)) return false;
   if (
     resource !== null &&
-    !resource.managed &&
+    !mayChange(resource) &&
     !stopsUnpinnedCopy(action) &&
     action.task !== "monitor" &&
     action.intervalMs === 0

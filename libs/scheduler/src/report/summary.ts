@@ -5,7 +5,7 @@
 import { isMoving } from "../actions/role-changes.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
-import { currentNode, leavesOfAll } from "../model/resource.ts";
+import { currentNode, leavesOfAll, mayChange } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import type { FencingDecision, Role, SummaryAction } from "../types.ts";
 import { causesOf } from "./action-reasons.ts";
@@ -44,7 +44,7 @@ function summarize(cluster: Cluster, resource: Resource): SummaryAction[] {
   const current = currentNode(resource),
     next = resource.assigned;
   if (
-    !resource.managed ||
+    !mayChange(resource) ||
     (current === null && next === null) ||
     (resource.orphan && current === null)
   )

@@ -9,6 +9,7 @@ import {
   Liveness,
   LivenessRecord,
   AttributeWriter,
+  GRAPH_RULES,
   DeviceChecker,
   DeviceRetries,
   ExpectedPauses,
@@ -21,7 +22,6 @@ import {
   ProxyHeartbeats,
   QuorumLoss,
   RaftDriver,
-  UnresponsiveNodes,
 } from "@quorate/policy-engine";
 import { type Mutation, faultOf } from "./mutation.ts";
 import { withoutHold, withoutTolerance } from "./liveness-patches.ts";
@@ -97,21 +97,21 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
   "plan-skips-suspect": () =>
     together(
       replace(Interlock, "checkCopies", () => () => null),
-      replace(
-        UnresponsiveNodes,
-        "restrict",
-        (original) =>
-          function (this: UnresponsiveNodes, graph) {
-            const actions = graph.actions.map((action) =>
-              action.kind === "rsc" && action.node !== null && this.has(action.node)
-                ? { ...action, kind: "pseudo" as const, node: null }
-                : action,
-            );
-            return original.call(this, { ...graph, actions });
-          },
-      ),
+      withoutWaitForUnresponsive(),
     ),
 };
+
+/** Drops the actions on an unresponsive node, and lets all others go ahead. */
+function withoutWaitForUnresponsive(): Undo {
+  const at = GRAPH_RULES.findIndex(({ name }) => name === "holdForUnresponsive");
+  const original = GRAPH_RULES[at]!;
+  const skip: typeof original = (graph, draft) => {
+    const skipped = (original(graph, draft).holds ?? []).flatMap(({ actions }) => actions ?? []);
+    return { holds: [{ reason: "mutation", skipped }] };
+  };
+  Object.assign(GRAPH_RULES, { [at]: skip });
+  return () => void Object.assign(GRAPH_RULES, { [at]: original });
+}
 
 /**
  * Injects the mutation (deliberate bug) if it replaces a method. Returns a function that

@@ -14,7 +14,8 @@ import { CONFIRMS_META, type Operation, changesState, isProbe } from "@quorate/e
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import { type Replica, lastUnwatchedTransition } from "@quorate/replica";
-import { holdBack } from "./hold-back.ts";
+import { holdBack } from "../../planning/graph/hold-back.ts";
+import { holdWhileBusy } from "../../planning/rules/departures.ts";
 
 export interface Reconciled {
   readonly graph: Graph;
@@ -36,11 +37,9 @@ export function reconcile(
   const all = adopt(graph, open, replica);
   const changing = all.left.filter(({ operation }) => decidesState(operation));
   const resources = changing.map(({ operation }) => operation.resource);
-  const busy = new Set(changing.map(({ node }) => node));
-  const actions = graph.actions.filter(
-    ({ task, node }) => task === "do_shutdown" && busy.has(node!),
-  );
-  const { graph: rest, held } = holdBack(graph, { resources, actions, followers: "wait" }, replica);
+  const busy = changing.map(({ node }) => node);
+  const holds = [{ reason: "an operation still runs", resources }, holdWhileBusy(graph, busy)];
+  const { graph: rest, held } = holdBack(graph, holds, { resources: replica, followers: "wait" });
   const { adopted, left } = rest === graph ? all : adopt(rest, open, replica);
   return { graph: rest, held, adopted, left };
 }

@@ -8,7 +8,15 @@ const CANDIDATES_MAX = 4_096;
 const CANDIDATES_EACH_MIN = 2;
 
 export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
-  const { graph, assignments, actions, warnings, refusals = [] } = decision;
+  const {
+    graph,
+    assignments,
+    actions,
+    warnings,
+    refusals = [],
+    held = [],
+    postponed = [],
+  } = decision;
   const acted = new Set(actions.map(({ resource }) => resource));
   const each = Math.max(CANDIDATES_EACH_MIN, Math.floor(CANDIDATES_MAX / acted.size));
   const trimmed = (assignment: Assignment): Assignment => {
@@ -25,6 +33,8 @@ export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
     actions,
     warnings,
     refusals,
+    held,
+    postponed,
     ...(unmanaged.length > 0 && { state: { resources: unmanaged } }),
   };
 }

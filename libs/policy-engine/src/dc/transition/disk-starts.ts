@@ -9,13 +9,14 @@ import { DISK_META, NO_DISK, isProbe } from "@quorate/executor";
 import type { PossibleMount, Refusal } from "@quorate/interlock";
 import { usesDisk, uuidOf } from "@quorate/ocf";
 import { type Replica, lastDisk } from "@quorate/replica";
-import { type ActionId, type Graph, withPredecessors, withoutActions } from "@quorate/transition";
+import { type ActionId, type Graph, withPredecessors } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
 import { diskRuleOf, mountsOf } from "../../resource-state/held-mounts.ts";
 import type { DiskRequest, DiskRequests } from "./disk-requests.ts";
 import type { Grants } from "./grants.ts";
-import type { HeldPlan } from "./hold-back.ts";
-import { withoutOptionalWaits } from "./optional-orders.ts";
+import { placeKey } from "../../snapshot/facts.ts";
+import { type HeldPlan, holdBack } from "../../planning/graph/hold-back.ts";
+import { withoutOptionalWaits } from "../../planning/graph/optional-orders.ts";
 
 export interface DiskContext {
   readonly replica: Replica;
@@ -69,9 +70,14 @@ export function withDiskGrants(
     starts,
     starts.filter(({ id }) => held.has(id)),
   );
-  const marked = { ...graph, actions };
-  const free = held.size === 0 ? marked : withoutOptionalWaits(marked, held, replica);
-  return { graph: withoutActions(free, held), held: new Set(), refusals };
+  const rivals = new Set(refusals.flatMap(({ holders }) => holders).map(placeKey));
+  const hold = {
+    reason: "another resource has its disk",
+    actions: starts.filter(({ id }) => held.has(id)),
+    goals: operations.filter((one) => one.task === "stop" && rivals.has(placeKey(one))),
+  };
+  const options = { resources: replica, followers: "overtake" } as const;
+  return { ...holdBack({ ...graph, actions }, [hold], options), refusals };
 }
 
 function expectationOf(

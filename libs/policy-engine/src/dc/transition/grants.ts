@@ -5,6 +5,7 @@
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { PossibleCopy } from "@quorate/interlock";
 import { type Grant, type Holder, type Replica, allHolders, holdersOf } from "@quorate/replica";
+import { copyOf } from "../../resource-state/holder-copies.ts";
 
 export class Grants {
   readonly #replica: Replica;
@@ -51,10 +52,7 @@ export class Grants {
   copiesOf(primitive: ResourceId): readonly PossibleCopy[] {
     const held = holdersOf(this.#replica.ledger, primitive)
       .filter((one) => this.counts(one))
-      .map(({ resource, node, role, grant, source }): PossibleCopy => {
-        if (grant === undefined) return { resource, node, role, basis: "active" };
-        return { resource, node, role, basis: "granted", ...(source !== undefined && { source }) };
-      });
+      .map(copyOf);
     const unknown = { resource: primitive, role: "promoted", basis: "uncovered" } as const;
     return [...held, ...this.uncovered.map((node) => ({ ...unknown, node }))];
   }

@@ -21,9 +21,7 @@ import { isOperation } from "../../io/action-to-operation.ts";
 import { withMarksApplied } from "./operation-marks.ts";
 import { hiddenIn, withoutOutweighed } from "../../snapshot/possible-copies.ts";
 import { withProbeDue } from "../../snapshot/with-rechecks.ts";
-import { withUnconfirmed } from "../../planning/unconfirmed-copies.ts";
-
-type Place = Pick<Holder, "resource" | "node">;
+import { type Place, placeKey, withFacts } from "../../snapshot/facts.ts";
 
 interface Doubt extends Place {
   /** `answered`: a probe has ended the doubt, and the record remains for its back-off. */
@@ -46,7 +44,7 @@ export class HolderProbes {
   }
 
   isUnconfirmed(place: Place): boolean {
-    return this.#doubts.get(keyOf(place))?.state === "unconfirmed" && this.#canProbe(place);
+    return this.#doubts.get(placeKey(place))?.state === "unconfirmed" && this.#canProbe(place);
   }
 
   /**
@@ -62,7 +60,7 @@ export class HolderProbes {
     for (const one of monitors) actions[one.id] = { ...one, kind: "pseudo", task: "skipped" };
     const rest = adapt({ ...graph, actions });
     const probes = monitors
-      .filter((one) => isProbe(one) && this.#doubts.get(keyOf(one))!.pausedUntilMs === null)
+      .filter((one) => isProbe(one) && this.#doubts.get(placeKey(one))!.pausedUntilMs === null)
       .map((one, at) => ({ ...one, id: rest.actions.length + at, after: [], canFail: true }));
     return { ...rest, actions: [...rest.actions, ...probes] };
   }
@@ -79,7 +77,7 @@ export class HolderProbes {
   /** Call for every committed result. Returns true if it makes the plan outdated. */
   onResult(node: NodeName, result: OperationResult, nowMs: MonotonicMs): boolean {
     const place = { resource: result.operation.resource, node };
-    const isMarked = (): boolean => this.#doubts.get(keyOf(place))?.state === "unconfirmed";
+    const isMarked = (): boolean => this.#doubts.get(placeKey(place))?.state === "unconfirmed";
     const wasMarked = isMarked();
     this.#record(place, result, nowMs);
     // The probe may fail without ending its transition, and must be repeated if it never ran
@@ -89,8 +87,8 @@ export class HolderProbes {
 
   #record(place: Place, result: OperationResult, nowMs: MonotonicMs): void {
     const isUnconfirmed = isInconclusive(result) && this.#canProbe(place);
-    if (!isUnconfirmed && !this.#doubts.has(keyOf(place))) return;
-    if (!this.#canProbe(place)) return void this.#doubts.delete(keyOf(place));
+    if (!isUnconfirmed && !this.#doubts.has(placeKey(place))) return;
+    if (!this.#canProbe(place)) return void this.#doubts.delete(placeKey(place));
     if (!isProbe(result.operation) || (result.status === "cancelled" && !isUnconfirmed)) return;
     const doubt = this.#doubtAt(place);
     doubt.state = isUnconfirmed ? "unconfirmed" : "answered";
@@ -133,15 +131,11 @@ export class HolderProbes {
           changeNodeState(cib, node, (state) => changeResourceHistory(state, resource, marked)),
         judged,
       );
-    return [...Map.groupBy(this.#current("unconfirmed"), ({ node }) => node)].reduce(
-      (cib, [node, doubts]) =>
-        withUnconfirmed(
-          cib,
-          node,
-          doubts.map(({ resource }) => resource),
-        ),
-      due,
-    );
+    const unconfirmed = this.#current("unconfirmed").map(({ resource, node }) => ({
+      resource,
+      node,
+    }));
+    return withFacts(due, { unconfirmed });
   }
 
   #current(...states: readonly Doubt["state"][]): readonly Doubt[] {
@@ -156,8 +150,9 @@ export class HolderProbes {
 
   #doubtAt(place: Place): Doubt {
     const initial = { state: "answered", pauseMs: PAUSE.minMs, pausedUntilMs: null } as const;
-    if (!this.#doubts.has(keyOf(place))) this.#doubts.set(keyOf(place), { ...place, ...initial });
-    return this.#doubts.get(keyOf(place))!;
+    if (!this.#doubts.has(placeKey(place)))
+      this.#doubts.set(placeKey(place), { ...place, ...initial });
+    return this.#doubts.get(placeKey(place))!;
   }
 }
 
@@ -186,8 +181,4 @@ function holderAt({ ledger }: Replica, { resource, node }: Place): Holder | unde
   return holdersOf(ledger, resource)
     .filter((one) => one.node === node && one.grant === undefined)
     .find((one) => [one.resource, configuredId(one.resource)].includes(resource));
-}
-
-function keyOf({ resource, node }: Place): string {
-  return `${resource} ${node}`;
 }

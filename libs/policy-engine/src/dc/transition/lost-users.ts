@@ -1,11 +1,15 @@
 /** Orders a stop or demotion after the fencing of a node on which one of its users was starting. */
+import type { XmlElement } from "@quorate/cib";
 import { usesOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
 import { type Graph, withEdges, withPredecessors } from "@quorate/transition";
 import { isLowering, isOperation } from "../../io/action-to-operation.ts";
-import type { HolderContext } from "./unreachable-holders.ts";
+import type { Grants } from "./grants.ts";
 
-export function withLostUsersFenced(graph: Graph, { configuration, grants }: HolderContext): Graph {
+export function withLostUsersFenced(
+  graph: Graph,
+  { configuration, grants }: { readonly configuration: XmlElement; readonly grants: Grants },
+): Graph {
   const fencings = graph.actions.filter(({ kind, task }) => kind === "fence" && task !== "on");
   if (fencings.length === 0) return graph;
   const urgent = withPredecessors(graph.actions, fencings);

@@ -35,6 +35,7 @@ export class Settlement {
     const unmanaged = (decision.state?.resources ?? []).filter(({ managed }) => !managed);
     this.#waiting = new Set([
       ...unmanaged.map(({ configId }) => configId),
+      ...(decision.postponed ?? []).map(configuredId),
       ...providers.filter((id) => plan.held.has(topOf(replica, id))),
     ]);
     this.onUnfinished([

@@ -45,7 +45,7 @@ import { PendingNotifications } from "./pending-notifications.ts";
 import { DcInterlock } from "./dc-interlock.ts";
 import { DeletionWatch } from "./deletion-watch.ts";
 import { Settlement } from "./settlement.ts";
-import type { UnresponsiveNodes } from "./unresponsive-nodes.ts";
+import type { DcView } from "../../snapshot/ledger-facts.ts";
 import type { LastHeartbeats } from "../fencing/watchdog-countdown.ts";
 
 export interface TransitionControllerPorts {
@@ -82,9 +82,11 @@ export interface NewRun {
   readonly decision: DecisionInBrief;
   readonly trigger: string;
   readonly term: number;
-  /** By default all members respond. */
-  readonly unresponsive?: Pick<UnresponsiveNodes, "has" | "restrict">;
 }
+
+type SilentNodes = Omit<DcView, "holders">;
+
+const ALL_RESPOND: SilentNodes = { unresponsive: [], unclaimed: [] };
 
 export class TransitionController {
   readonly #options: TransitionControllerOptions;
@@ -216,24 +218,26 @@ export class TransitionController {
     this.#pendingNotifications.forget();
   }
 
-  /** Returns the CIB for the scheduler, with running operations added as pending. */
-  schedulerInput({ wallMs }: Time): Cib {
+  /** Returns the planner's input, with running operations added as pending. */
+  schedulerInput({ wallMs }: Time, silent: SilentNodes = ALL_RESPOND): Cib {
     this.#asked = true;
     this.#ended = [];
     const { replica } = this.#options;
     this.#deletions.onInput();
     this.#settlement.onInput();
     this.#planned = replica.cib;
-    return withPending(
-      this.#interlock.onInput(schedulerInput(replica), wallMs),
-      this.#leftover,
-      wallMs,
-    );
+    const input = this.#interlock.onInput(this.#input(silent), wallMs);
+    return withPending(input, this.#leftover, wallMs);
   }
 
   /** Returns the input for a decision that will not be executed. */
   forecastInput(): Cib {
-    return this.#interlock.withDoubts(schedulerInput(this.#options.replica));
+    return this.#interlock.withDoubts(this.#input(ALL_RESPOND));
+  }
+
+  #input(silent: SilentNodes): Cib {
+    const { holders } = this.#interlock.passContext.grants;
+    return schedulerInput(this.#options.replica, { ...silent, holders });
   }
 
   /** Call for every new scheduler decision, even if the decision is discarded. */
@@ -249,27 +253,26 @@ export class TransitionController {
     return `${this.#options.session}-${term}`;
   }
 
-  start({ decision, trigger, term, unresponsive }: NewRun, time: Time): void {
+  start({ decision, trigger, term }: NewRun, time: Time): void {
     const { replica, ports, nodeActionLimit } = this.#options;
     const ended = this.#ended;
     this.#ended = [];
     this.#asked = false;
     if (this.#overlooksOwnFencing(decision.graph)) return;
-    const plan = applyGraphPasses(decision.graph, {
+    const plan = applyGraphPasses(decision, {
       ...this.#interlock.passContext,
       open: [...this.#leftover, ...ended],
       ended,
-      isUnresponsive: (node) => unresponsive?.has(node) === true,
-      restrict: (graph) => unresponsive?.restrict(graph) ?? { graph, held: new Set() },
       pendingNotifications: this.#pendingNotifications,
     });
     if ("outdatedBy" in plan) return ports.want(`${textOf(plan.outdatedBy.operation)} ended`);
     const { graph } = plan;
-    this.#held = plan.held;
+    const postponed = (decision.postponed ?? []).map((id) => topOf(replica, id));
+    this.#held = new Set([...plan.held, ...postponed]);
     this.#settlement.onPlan(decision, plan);
-    this.#interlock.onPlan([...(decision.refusals ?? []), ...plan.refusals]);
+    this.#interlock.onPlan(plan.refusals);
     if (!graph.actions.some(({ kind }) => kind !== "pseudo")) {
-      if (plan.held.size === 0) this.#lastFailure = null;
+      if (this.#held.size === 0) this.#lastFailure = null;
       return;
     }
     this.#leftover = plan.left;

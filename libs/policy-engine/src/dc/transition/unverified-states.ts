@@ -26,10 +26,9 @@ export function outdatesPlan({ status, rc, operation }: OperationResult): boolea
 }
 
 /**
- * Orders every operation after the probes of the resources that are tied to its own, and a node's
- * departure after the probes on that node. The actions that a fencing, an unfencing or a probe
- * depends on do not wait. A finite colocation only affects the choice of a node, so it holds up the
- * move of a healthy resource, but not a recovery.
+ * Orders every operation after the probes of the resources that are tied to its own. The actions
+ * that a fencing, an unfencing or a probe depends on do not wait. A finite colocation only affects
+ * the choice of a node, so it holds up the move of a healthy resource, but not a recovery.
  */
 export function withProbesFirst(graph: Graph, replica: Replica): Graph {
   const probes = graph.actions.filter((action) => action.kind === "rsc" && isProbe(action));
@@ -60,7 +59,6 @@ export function withProbesFirst(graph: Graph, replica: Replica): Graph {
   const exempt = withPredecessors(graph.actions, [...probes, ...fencings]);
   const awaitedBy = (action: Action): readonly Action[] => {
     if (exempt.has(action.id)) return [];
-    if (action.task === "do_shutdown") return probes.filter(({ node }) => node === action.node);
     const barrier = action.kind === "rsc" ? barriers.get(keyOf(action)) : undefined;
     return barrier === undefined ? [] : [barrier];
   };

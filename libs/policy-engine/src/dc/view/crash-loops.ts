@@ -10,17 +10,14 @@ import { readState } from "@quorate/scheduler";
 import type { Graph } from "@quorate/transition";
 import type { DcEffect } from "../../io/effects.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
-import { unconfirmedIn } from "../../planning/unconfirmed-copies.ts";
 import {
   CRASH_LOOP_REASON,
   hasCrashLoopLossWithinHour,
 } from "../../node-state/crash-loop-losses.ts";
+import { factsOf } from "../../snapshot/facts.ts";
 import { assumingLost } from "../../snapshot/scheduler-input.ts";
 import { canFence } from "../fencing/can-fence.ts";
 import type { ExecutorLink } from "../transition/executor-link.ts";
-import { Grants } from "../transition/grants.ts";
-import { withoutWaitingSuccessors } from "../transition/successor-wait.ts";
-import { withoutBlockedStarts } from "../transition/unreachable-holders.ts";
 import { forecastFailover } from "./failover-forecast.ts";
 
 /**
@@ -140,18 +137,9 @@ export class CrashLoops {
       node,
       survivors,
       state: readState(input, wallMs),
-      unconfirmed: unconfirmedIn(input),
+      unconfirmed: factsOf(input).unconfirmed,
     };
-    const { graph: possible } = withoutBlockedStarts(
-      withoutWaitingSuccessors(graph, replica).graph,
-      {
-        replica,
-        configuration: configurationOf(input.root),
-        grants: new Grants(replica),
-        isUnresponsive: () => false,
-      },
-    );
-    const { isFailover, recoversFailure, stranded } = forecastFailover(loss, possible);
+    const { isFailover, recoversFailure, stranded } = forecastFailover(loss, graph);
     if (!isFailover) return "its loss would cause no failover";
     if (!canFence(replica, node, survivors)) return "it has no working fence device";
     if (recoversFailure) return null;

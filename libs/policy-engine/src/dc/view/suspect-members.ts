@@ -11,7 +11,7 @@ import type { Liveness, Suspect } from "../../liveness/liveness.ts";
 import { holdsFencing } from "../../fence-state/drill-hold.ts";
 import { PowerChecks, type RecentChecks } from "../fencing/query-suspect-power-state.ts";
 import type { UpgradeCheck } from "../fencing/gateway-selection.ts";
-import { UnresponsiveNodes } from "../transition/unresponsive-nodes.ts";
+import { UnresponsiveNodes } from "./unresponsive-nodes.ts";
 import { SuspectEvents } from "./suspect-events.ts";
 
 export interface SuspectMembersOptions {
@@ -26,14 +26,13 @@ export interface SuspectMembersOptions {
 }
 
 export class SuspectMembers {
-  readonly unresponsive: UnresponsiveNodes;
+  readonly unresponsive: UnresponsiveNodes = new UnresponsiveNodes();
   readonly #options: SuspectMembersOptions;
   readonly #checks: PowerChecks;
   readonly #events: SuspectEvents;
 
   constructor(options: SuspectMembersOptions) {
     this.#options = options;
-    this.unresponsive = new UnresponsiveNodes(options.replica);
     this.#checks = new PowerChecks(options);
     this.#events = new SuspectEvents(options);
   }

@@ -4,8 +4,8 @@
  * restart. So either the edges go, or the later resource is held back entirely.
  */
 import type { ResourceId } from "@quorate/core";
-import type { Replica } from "@quorate/replica";
 import type { Action, ActionId, Graph } from "@quorate/transition";
+import type { Indexed } from "../../resource-state/constrained-resources.ts";
 import type { LedgerAbsence } from "../../resource-state/ledger-absence.ts";
 import { linkedSets, tiedSets, tiedTo, topOf } from "../../resource-state/related-resources.ts";
 
@@ -16,7 +16,7 @@ type EdgeTest = (first: Action, next: Action) => boolean;
 export function withoutOptionalWaits(
   graph: Graph,
   left: ReadonlySet<ActionId>,
-  replica: Replica,
+  replica: Indexed,
 ): Graph {
   const waiting = withSuccessors(
     withoutOptionalEdges(graph, replica, () => true),
@@ -28,7 +28,7 @@ export function withoutOptionalWaits(
 /** Lets a resource that is confined to other nodes overtake those that await a node's fencing. */
 export function withoutOptionalFencingWaits(
   graph: Graph,
-  replica: Replica,
+  replica: Indexed,
   absence: LedgerAbsence,
 ): Graph {
   const fencings = graph.actions.filter(({ kind, task }) => kind === "fence" && task !== "on");
@@ -45,7 +45,7 @@ export function withoutOptionalFencingWaits(
 }
 
 /** Adds the resources that have an action after one of `held`, and those tied to them. */
-export function withOptionalFollowers({ actions }: Graph, held: Held, replica: Replica): Held {
+export function withOptionalFollowers({ actions }: Graph, held: Held, replica: Indexed): Held {
   if (held.size === 0) return held;
   const [isOptional, setOf] = [optionalEdges(replica), tiedSets(replica)];
   const keyOf = ({ resource }: Action): ResourceId => setOf(topOf(replica, resource!));
@@ -71,7 +71,7 @@ function withSuccessors({ actions }: Graph, ids: Iterable<ActionId>): ReadonlySe
   return found;
 }
 
-function withoutOptionalEdges(graph: Graph, replica: Replica, isDropped: EdgeTest): Graph {
+function withoutOptionalEdges(graph: Graph, replica: Indexed, isDropped: EdgeTest): Graph {
   const isOptional = optionalEdges(replica);
   const actions = graph.actions.map((action) => {
     const after = action.after.filter((id) => {
@@ -84,7 +84,7 @@ function withoutOptionalEdges(graph: Graph, replica: Replica, isDropped: EdgeTes
 }
 
 /** The returned function tells whether only optional orders link the resources of two actions. */
-function optionalEdges(replica: Replica): EdgeTest {
+function optionalEdges(replica: Indexed): EdgeTest {
   const [tied, linked] = [tiedSets(replica), linkedSets(replica)];
   return (first, next) => {
     if (first.resource === null || next.resource === null) return false;

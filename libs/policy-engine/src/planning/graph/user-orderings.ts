@@ -5,7 +5,7 @@ import { Interlock, type PossibleCopy, type Role, type Step, gainOf } from "@quo
 import { configuredId } from "@quorate/replica";
 import type { Decision } from "@quorate/scheduler";
 import { type Action, type Edge, type Graph, withEdges } from "@quorate/transition";
-import { type OperationAction, isLowering, isOperation } from "../io/action-to-operation.ts";
+import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
 import { formerEdges, withBindingEdges } from "./former-orderings.ts";
 
 /** A user that the decision leaves running, or that it can stop only afterwards. */

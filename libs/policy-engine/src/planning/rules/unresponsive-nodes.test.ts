@@ -1,12 +1,11 @@
-/** The real scheduler plans for three nodes, of which n3 does not respond. */
-import { type Cib, child, configurationOf, parseCib } from "@quorate/cib";
+/** The planner decides for three nodes, of which n3 does not respond. */
+import { parseCib } from "@quorate/cib";
 import type { OperationResult } from "@quorate/executor";
-import { schedule } from "@quorate/scheduler";
+import { allHolders, applyCommand, createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
-import { applyCommand, createReplica } from "@quorate/replica";
-import { Grants } from "./grants.ts";
-import { withoutBlockedStarts } from "./unreachable-holders.ts";
-import { UnresponsiveNodes } from "./unresponsive-nodes.ts";
+import { withFacts } from "../../snapshot/facts.ts";
+import { ledgerFacts } from "../../snapshot/ledger-facts.ts";
+import { planTransition } from "../plan-transition.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const primitive = (id: string): string =>
@@ -43,10 +42,6 @@ function result(resource: string, isRunning: boolean): OperationResult {
   return { operation, callId: 1, status: "done", rc: targetRc, exitReason: "", ...times };
 }
 
-function constraintCount({ root }: Cib): number {
-  return child(configurationOf(root), "constraints")!.children.length;
-}
-
 function plan(given: Case): string {
   const { constraints = "", resources, running, isClaimed, cleanedUp, granted = [] } = given;
   const parsed = parseCib(
@@ -67,16 +62,8 @@ function plan(given: Case): string {
     const cleanup = { requestId: "c", resource: cleanedUp, node: "n3", by: "root" };
     applyCommand(replica, replica.applied + 1, { kind: "cleanup", atMs: 1, ...cleanup });
   }
-  const unresponsive = new UnresponsiveNodes(replica);
-  unresponsive.update(["n3"]);
-  const input = unresponsive.withBans(replica.cib);
-  expect(constraintCount(input)).toBeLessThanOrEqual(constraintCount(replica.cib) + 1);
-  const { graph } = withoutBlockedStarts(unresponsive.restrict(schedule(input, 1).graph).graph, {
-    replica,
-    configuration: configurationOf(replica.cib.root),
-    grants: new Grants(replica),
-    isUnresponsive: (node) => unresponsive.has(node),
-  });
+  const dc = { holders: allHolders(replica.ledger), unresponsive: ["n3"], unclaimed: [] };
+  const { graph } = planTransition(withFacts(replica.cib, ledgerFacts(replica, dc)), 1);
   const operations = graph.actions.filter(({ kind }) => kind === "rsc");
   return operations
     .map(({ task, resource, node }) => `${task} ${resource} ${node}`)

@@ -10,18 +10,16 @@ import {
   workingStateOf,
 } from "@quorate/scheduler";
 import { type Action, withPredecessors } from "@quorate/transition";
-import { isOperation } from "../io/action-to-operation.ts";
+import { isOperation } from "../../io/action-to-operation.ts";
+import type { Draft, Restriction } from "./rule.ts";
 
-export function forcedRestarts(
-  decision: Decision,
-  configuration: XmlElement,
-): readonly Amendment[] {
+export function forcedRestarts({ decision, configuration }: Draft): readonly Restriction[] {
   return [
     ...restartsWithoutPromotion(decision),
     ...circularMigrations(decision),
     ...abandonedMigrations(decision),
     ...earlyMigrations(decision, configuration),
-  ];
+  ].map((stop) => ({ ...stop, isProvisional: true }));
 }
 
 /**

@@ -10,7 +10,7 @@ import {
   withEdges,
   withPredecessors,
 } from "@quorate/transition";
-import { isLowering, isOperation } from "../io/action-to-operation.ts";
+import { isLowering, isOperation } from "../../io/action-to-operation.ts";
 
 export interface FormerEdge extends Edge {
   readonly isBinding: boolean;

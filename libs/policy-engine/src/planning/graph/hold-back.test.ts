@@ -1,6 +1,5 @@
 /** `a` is held, and other starts need the capacity that its stop frees. */
 import { parseCib } from "@quorate/cib";
-import { createReplica } from "@quorate/replica";
 import type { Action } from "@quorate/transition";
 import { expect, test } from "vitest";
 import { holdBack } from "./hold-back.ts";
@@ -16,8 +15,8 @@ function actionOf(line: string, id: number): Action {
   const kind = resource === null ? "pseudo" : "rsc";
   const after = earlier?.split(" ").map(Number) ?? [];
   const numbers = { intervalMs: 0, timeoutMs: 0, targetRc: 0, priority: 0 };
-  const rest = { node: null, canFail: false, parameters: {}, meta: {}, agent: null, reason: "" };
-  return { id, kind, task, key, resource, after, ...numbers, ...rest };
+  const rest = { canFail: false, parameters: {}, meta: {}, agent: null, reason: "" };
+  return { id, kind, task, key, resource, node: `n${id}`, after, ...numbers, ...rest };
 }
 
 test.each([
@@ -58,8 +57,8 @@ test.each([
   const actions = ["stop a", "load_stopped < 0", ...lines].map(actionOf);
   const { graph } = holdBack(
     { actions, batchLimit: 0, recheckAtMs: null },
-    { resources: ["a"], actions: [], followers: "overtake" },
-    createReplica([], parsed.value.cib),
+    [{ reason: "test", resources: ["a"] }],
+    { resources: { cib: parsed.value.cib, index: null }, followers: "overtake" },
   );
   expect(graph.actions.map(({ key }) => key)).toEqual(want);
 });

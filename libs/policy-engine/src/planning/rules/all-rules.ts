@@ -1,0 +1,50 @@
+/** The planner's rules. docs/architecture.md shows the same lists, and a test keeps them equal. */
+import type { Amendment } from "@quorate/scheduler";
+import { completeClones } from "./clone-completion.ts";
+import { holdDepartures } from "./departures.ts";
+import { pinsBesideDoubts, reportDoubts } from "./doubtful-copies.ts";
+import { bansOfFailingStarts } from "./failing-starts.ts";
+import { forcedRestarts } from "./forced-restarts.ts";
+import { pinsUnderUsers, stopsOfUsers } from "./local-users.ts";
+import { markRechecks } from "./recheck-marks.ts";
+import type { GraphRule, PlacementRule, Snapshot } from "./rule.ts";
+import { pinsOfStranded } from "./spared-services.ts";
+import {
+  bansBesideUnconfirmed,
+  bansBesideUnseen,
+  pinsOfUnconfirmed,
+} from "./unconfirmed-copies.ts";
+import { holdForUnreachable } from "./unreachable-holders.ts";
+import { bansFromUnresponsive, holdForUnresponsive } from "./unresponsive-nodes.ts";
+import { bansBesideFailed } from "./unserved-users.ts";
+import { holdSuccessors } from "./waiting-successors.ts";
+
+/** These need only the facts, and apply from the scheduler's first run on. */
+export const FACT_RULES: readonly ((snapshot: Snapshot) => readonly Amendment[])[] = [
+  bansFromUnresponsive,
+  bansBesideUnconfirmed,
+  bansOfFailingStarts,
+];
+
+/** After each run, the first rule that has a new restriction causes another run. */
+export const PLACEMENT_RULES: readonly PlacementRule[] = [
+  pinsOfUnconfirmed,
+  pinsBesideDoubts,
+  bansBesideUnseen,
+  bansBesideFailed,
+  forcedRestarts,
+  pinsUnderUsers,
+  stopsOfUsers,
+  pinsOfStranded,
+];
+
+/** These all judge the same graph, so their order does not matter. */
+export const GRAPH_RULES: readonly GraphRule[] = [
+  completeClones,
+  markRechecks,
+  reportDoubts,
+  holdDepartures,
+  holdSuccessors,
+  holdForUnresponsive,
+  holdForUnreachable,
+];

@@ -1,0 +1,71 @@
+/** Decides whether a node may leave. One that left with a managed copy active would be fenced. */
+import type { NodeName } from "@quorate/core";
+import { isProbe } from "@quorate/executor";
+import { configuredId } from "@quorate/replica";
+import { type Action, type Edge, type Graph, withPredecessors } from "@quorate/transition";
+import { isOperation } from "../../io/action-to-operation.ts";
+import { type Place, placeKey } from "../../snapshot/facts.ts";
+import type { Hold } from "../graph/hold-back.ts";
+import type { Draft, Ruling } from "./rule.ts";
+
+export function holdDepartures(graph: Graph, draft: Draft): Ruling {
+  if (!graph.actions.some(isDeparture)) return {};
+  return {
+    edges: waitsForProbes(graph, draft),
+    holds: [holdBesidePins(graph, draft), holdForArrivals(graph, draft)],
+  };
+}
+
+/** For the DC, which alone knows the operations that earlier transitions have left running. */
+export function holdWhileBusy(graph: Graph, busy: readonly NodeName[]): Hold {
+  const reason = "the node may have to stop the resource of a running operation";
+  return { reason, actions: departuresOf(graph, busy) };
+}
+
+/** The probe of an unconfirmed copy may stay inconclusive for ever. */
+function waitsForProbes({ actions }: Graph, { facts }: Draft): readonly Edge[] {
+  const unconfirmed = new Set(facts.unconfirmed.map(placeKey));
+  const probes = actions
+    .filter(isOperation)
+    .filter((one) => isProbe(one) && !unconfirmed.has(placeKey(one)));
+  const fencings = actions.filter(({ kind }) => kind === "fence");
+  const urgent = withPredecessors(actions, [...probes, ...fencings]);
+  return actions
+    .filter((one) => isDeparture(one) && !urgent.has(one.id))
+    .flatMap((departure) =>
+      probes
+        .filter(({ node }) => node === departure.node)
+        .map(({ id }) => ({ first: id, next: departure.id })),
+    );
+}
+
+/** The DC leaves after the other nodes, but does not wait for one that stays. */
+function holdBesidePins(graph: Graph, { restrictions, facts, decision }: Draft): Hold {
+  const hidden = new Set(facts.doubtful.filter(({ isHidden }) => isHidden).map(placeKey));
+  const isManaged = ({ resource, node }: Place): boolean =>
+    !decision.state.resources.some(
+      (one) =>
+        !one.managed && one.runningOn.includes(node) && one.configId === configuredId(resource),
+    );
+  const nodes = restrictions
+    .filter((one) => one.kind === "pin" && !hidden.has(placeKey(one)) && isManaged(one))
+    .map(({ node }) => node);
+  return { reason: "a resource is pinned on the node", skipped: departuresOf(graph, nodes) };
+}
+
+/** The DC decides again when `migrate_to` ends, or when its source is fenced. */
+function holdForArrivals(graph: Graph, { facts }: Draft): Hold {
+  const fenced = graph.actions.filter(({ kind }) => kind === "fence").map(({ node }) => node);
+  const targets = facts.arrivals
+    .filter(({ source, isSourceLost }) => !isSourceLost || fenced.includes(source))
+    .map(({ node }) => node);
+  return { reason: "a guest may still arrive on the node", actions: departuresOf(graph, targets) };
+}
+
+function departuresOf({ actions }: Graph, nodes: readonly NodeName[]): readonly Action[] {
+  return actions.filter((one) => isDeparture(one) && nodes.includes(one.node!));
+}
+
+function isDeparture({ task }: Action): boolean {
+  return task === "do_shutdown";
+}

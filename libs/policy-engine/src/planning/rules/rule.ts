@@ -1,0 +1,58 @@
+/** What a rule of the planner gets, and what it returns. A rule never changes its input. */
+import type { Cib, XmlElement } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import type { Refusal } from "@quorate/interlock";
+import type { Amendment, Decision } from "@quorate/scheduler";
+import type { ActionId, Edge, Graph } from "@quorate/transition";
+import type { Indexed } from "../../resource-state/constrained-resources.ts";
+import type { Facts, Place } from "../../snapshot/facts.ts";
+import type { Hold } from "../graph/hold-back.ts";
+import type { OrderedGraph } from "../graph/user-orderings.ts";
+
+export interface Snapshot {
+  readonly cib: Cib;
+  readonly configuration: XmlElement;
+  readonly resources: Indexed;
+  readonly facts: Facts;
+}
+
+/** An amendment of the scheduler's input that a rule demands. */
+export interface Restriction extends Amendment {
+  /** For a pin: the action that it keeps the cluster from taking. */
+  readonly refusal?: Refusal;
+  /** True if it rests on a move that a later pin may prevent. It then ends with that pin. */
+  readonly isProvisional?: true;
+}
+
+/** One run of the scheduler. */
+export interface Draft extends Snapshot {
+  /** The first run, before any rule has restricted it. */
+  readonly unrestricted: Decision;
+  /** The restrictions under which the scheduler has made `decision`. */
+  readonly restrictions: readonly Restriction[];
+  readonly decision: Decision;
+  /** The decision's graph with each stop after those of its users, and the users that remain. */
+  readonly ordered: OrderedGraph;
+  /** False if the node loses its resources anyway, so that nothing can be pinned there. */
+  readonly mayPin: (node: NodeName) => boolean;
+  readonly isPinned: (place: Place) => boolean;
+}
+
+/** Returns restrictions for the next run of the scheduler. It may repeat those in force. */
+export type PlacementRule = (draft: Draft) => readonly Restriction[];
+
+/** Values that travel with an operation to its executor. */
+export interface Mark {
+  readonly action: ActionId;
+  readonly meta: Readonly<Record<string, string>>;
+}
+
+export interface Ruling {
+  readonly edges?: readonly Edge[];
+  readonly marks?: readonly Mark[];
+  readonly holds?: readonly Hold[];
+  readonly refusals?: readonly Refusal[];
+}
+
+/** Judges the graph of the last run. */
+export type GraphRule = (graph: Graph, draft: Draft) => Ruling;

@@ -1,0 +1,128 @@
+/**
+ * The facts are what the planner knows beyond the configuration and the operation history. They
+ * travel with the CIB as one attribute of its status section, so that threads, the history of
+ * decisions and simulated transitions keep them. The attribute is never replicated, and only this
+ * file reads it.
+ */
+import { type Cib, child, makeElement, memoized, withAttribute, withSection } from "@quorate/cib";
+import type { NodeName, ResourceId } from "@quorate/core";
+import type { PossibleCopy } from "@quorate/interlock";
+
+export interface Place {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+}
+
+/** A copy for which the only evidence is a failure. See possible-copies.ts. */
+export interface ListedCopy extends Place {
+  /**
+   * What ends the doubt. `fencing`: its node is lost. `nothing`: the cluster has no means, unless a
+   * failed stop gets the node fenced.
+   */
+  readonly needs: "probe" | "stop" | "fencing" | "nothing";
+  /** True if the history shows it as stopped. */
+  readonly isHidden: boolean;
+  /** Describes its last failure. */
+  readonly detail: string;
+  /** The call that a change of the parameters may correct, with the digest of its parameters. */
+  readonly rejected?: { readonly task: string; readonly digest: string };
+  readonly followsMaintenance?: true;
+  /** True if its stop has failed, and the node is to be fenced for that. */
+  readonly isFatal?: true;
+}
+
+/** A node that the DC cannot command. */
+export interface UnreachableNode {
+  readonly node: NodeName;
+  readonly isLost: boolean;
+  /** False if the ledger does not know what the node holds. */
+  readonly isCovered: boolean;
+  /** The holders on the node, and the targets of its migrations. */
+  readonly holders: readonly PossibleCopy[];
+}
+
+/** A member that does not answer, and that the DC still waits for. */
+export interface UnresponsiveNode {
+  readonly node: NodeName;
+  /** The resources that it may be changing without the DC's knowledge. */
+  readonly unseen: readonly ResourceId[] | "any";
+  /** The primitives that run nowhere else, and that an earlier DC may be stopping there. */
+  readonly stopping: readonly ResourceId[];
+}
+
+/** The target of a `migrate_to` that has no result yet. */
+export interface Arrival {
+  readonly node: NodeName;
+  readonly source: NodeName;
+  readonly isSourceLost: boolean;
+}
+
+/** A primitive that may be a deleted one under a new name. */
+export interface Successor {
+  readonly id: ResourceId;
+  /** `deleted`: it is neither probed nor started. `renamed`: it may be probed. */
+  readonly rule: "deleted" | "renamed";
+  /** The copies of deleted primitives that it waits for. */
+  readonly holders: readonly PossibleCopy[];
+}
+
+/** The facts that follow from the holder ledger. */
+export interface LedgerFacts {
+  readonly unreachable: readonly UnreachableNode[];
+  readonly unresponsive: readonly UnresponsiveNode[];
+  readonly arrivals: readonly Arrival[];
+  readonly successors: readonly Successor[];
+  /** The deleted primitives that have yet to stop. */
+  readonly deleted: readonly ResourceId[];
+}
+
+export interface Facts extends LedgerFacts {
+  readonly doubtful: readonly ListedCopy[];
+  /** The holders whose probes answer "not installed" or "invalid parameter". */
+  readonly unconfirmed: readonly Place[];
+  /** For a prediction: the starts that would fail, for a reason that the CIB does not show. */
+  readonly failingStarts: readonly Place[];
+}
+
+export const NO_LEDGER_FACTS: LedgerFacts = {
+  unreachable: [],
+  unresponsive: [],
+  arrivals: [],
+  successors: [],
+  deleted: [],
+};
+
+const NO_FACTS: Facts = { ...NO_LEDGER_FACTS, doubtful: [], unconfirmed: [], failingStarts: [] };
+const ATTRIBUTE = "quorate-facts";
+
+const factsIn = memoized(({ attributes }): Facts => {
+  const text = attributes[ATTRIBUTE];
+  return text === undefined ? NO_FACTS : { ...NO_FACTS, ...(JSON.parse(text) as Partial<Facts>) };
+});
+
+export function factsOf({ root }: Cib): Facts {
+  const status = child(root, "status");
+  return status === null ? NO_FACTS : factsIn(status);
+}
+
+/** Replaces the given facts, and keeps the others. */
+export function withFacts(cib: Cib, facts: Partial<Facts>): Cib {
+  const status = child(cib.root, "status") ?? makeElement("status", {});
+  const known = Object.entries({ ...factsOf(cib), ...facts }).filter(([, all]) => all.length > 0);
+  const text = JSON.stringify(Object.fromEntries(known));
+  if (text === (status.attributes[ATTRIBUTE] ?? "{}")) return cib;
+  return { ...cib, root: withSection(cib.root, withAttribute(status, ATTRIBUTE, text)) };
+}
+
+/** Returns the facts as they are once these nodes are known to be off. */
+export function withNodesOff(cib: Cib, nodes: readonly NodeName[]): Cib {
+  const { unreachable, arrivals } = factsOf(cib);
+  return withFacts(cib, {
+    unreachable: unreachable.filter(({ node }) => !nodes.includes(node)),
+    arrivals: arrivals.filter(({ source }) => !nodes.includes(source)),
+  });
+}
+
+export function placeKey({ resource, node }: Place): string {
+  return `${resource} ${node}`;
+}

@@ -1,0 +1,85 @@
+/** Reads from the holder ledger what the operation history cannot show to the planner. */
+import { INTERLOCK_LEVEL, type NodeName, type ResourceId } from "@quorate/core";
+import {
+  type Holder,
+  type Replica,
+  allHolders,
+  configuredId,
+  holdersOf,
+  isLost,
+} from "@quorate/replica";
+import { activeOn } from "../resource-state/active-resources.ts";
+import { copyOf } from "../resource-state/holder-copies.ts";
+import { unseenOn } from "../resource-state/ledger-absence.ts";
+import { type DeletionState, possibleNewNames, waitingSuccessors } from "./deleted-holders.ts";
+import type { LedgerFacts, Successor, UnreachableNode } from "./facts.ts";
+
+export type LedgerState = DeletionState & Pick<Replica, "featureLevel" | "index">;
+
+/** What only the DC knows. */
+export interface DcView {
+  /** The ledger's holders, without the grants that the DC has not sent. */
+  readonly holders: readonly Holder[];
+  /** The members that do not answer. */
+  readonly unresponsive: readonly NodeName[];
+  /** Those of `unresponsive` whose executors have not accepted this DC. */
+  readonly unclaimed: readonly NodeName[];
+}
+
+export function ledgerFacts(replica: LedgerState, dc: DcView | null = null): LedgerFacts {
+  const holders = dc?.holders ?? allHolders(replica.ledger);
+  return {
+    unreachable: unreachableNodes(replica, holders, dc),
+    unresponsive: (dc?.unresponsive ?? []).map((node) => ({
+      node,
+      unseen: unseenOn(replica, node, holders),
+      stopping: dc!.unclaimed.includes(node) ? activeOnlyOn(replica, node, dc!.unclaimed) : [],
+    })),
+    arrivals: holders.flatMap(({ node, grant, source }) =>
+      grant === undefined || source === undefined
+        ? []
+        : { node, source, isSourceLost: isLost(replica, source) },
+    ),
+    successors: successorsOf(replica),
+    deleted: replica.deletions.flatMap(({ primitives }) => primitives.map(({ id }) => id)),
+  };
+}
+
+function unreachableNodes(
+  replica: LedgerState,
+  holders: readonly Holder[],
+  dc: DcView | null,
+): readonly UnreachableNode[] {
+  const { nodes, ledger, featureLevel } = replica;
+  return [...nodes].flatMap(([node, { condition }]) => {
+    const isMember = condition === "member";
+    // The DC is about to claim a member. Below this level, another replica may have lost the ledger
+    const isAssumed = dc === null && (isMember || featureLevel < INTERLOCK_LEVEL);
+    const isCovered = isAssumed || ledger.covered.has(node);
+    if (isMember && isCovered && dc?.unresponsive.includes(node) !== true) return [];
+    const copies = holders.map(copyOf).filter((one) => (one.source ?? one.node) === node);
+    if (isCovered && copies.length === 0) return [];
+    return { node, isLost: isLost(replica, node), isCovered, holders: copies };
+  });
+}
+
+/** A stop is logged only when it ends, so an unclaimed executor may be running one. */
+function activeOnlyOn(
+  { cib, ledger }: LedgerState,
+  node: NodeName,
+  unclaimed: readonly NodeName[],
+): readonly ResourceId[] {
+  return activeOn(cib, node)
+    .map(configuredId)
+    .filter((id) => holdersOf(ledger, id).every((one) => unclaimed.includes(one.node)));
+}
+
+function successorsOf(replica: DeletionState): readonly Successor[] {
+  if (replica.deletions.length === 0) return [];
+  const unprobed = waitingSuccessors(replica);
+  return [...new Map([...possibleNewNames(replica), ...unprobed])].map(([id, holders]) => ({
+    id,
+    rule: unprobed.has(id) ? "deleted" : "renamed",
+    holders: holders.map(copyOf),
+  }));
+}
