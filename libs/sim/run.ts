@@ -186,12 +186,12 @@ async function replay(): Promise<number> {
   }
   let done = 0;
   const standings = { served: 0, alarmed: 0, down: 0 };
-  const outages = { followed: 0, alarmed: 0, noticed: 0 };
+  const outages = { followed: 0, alarmed: 0, noticed: 0, held: 0 };
   let slowest: ScenarioResult | null = null;
   const take = (result: ScenarioResult): void => {
     done += 1;
     if (result.standing !== null) standings[result.standing] += 1;
-    for (const name of ["followed", "alarmed", "noticed"] as const)
+    for (const name of ["followed", "alarmed", "noticed", "held"] as const)
       outages[name] += result.outages?.[name] ?? 0;
     if (result.violation !== null) failed.push(result.seed);
     if (result.restMs > (slowest?.restMs ?? 0)) slowest = result;
@@ -208,7 +208,7 @@ async function replay(): Promise<number> {
   if (served + alarmed > 0)
     process.stdout.write(`lasting faults: ${served} with service, ${alarmed} with an alarm\n`);
   if (outages.followed > 0) {
-    const lasting = `${outages.alarmed} with their alarm, ${outages.noticed} beside a faulty machine`;
+    const lasting = `${outages.alarmed} with their alarm, ${outages.noticed} beside a faulty machine, ${outages.held} held by a rule`;
     process.stdout.write(`outages: ${outages.followed} followed, ${lasting}\n`);
   }
   return mutation === null ? close(failed, slowest) : closeMutation(mutation, failed);

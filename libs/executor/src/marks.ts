@@ -23,8 +23,11 @@ const MARKS: ReadonlySet<string> = new Set([
   BLOCKS_META,
 ]);
 
-/** `always`: after any failure. `rejection`: only after exit code 2, 5 or 6. */
-export type Blocking = "always" | "rejection";
+/**
+ * `always`: after any failure. `rejection`: only after exit code 2, 5 or 6. `beside-user`: like
+ * `always`, but the copy is a known one, which stops while a user of it goes on running.
+ */
+export type Blocking = "always" | "rejection" | "beside-user";
 
 export function isRecheck({ meta }: Operation): boolean {
   return meta[RECHECK_META] !== undefined;

@@ -173,6 +173,15 @@ export const OF_DC = {
     blocksWork: true,
     legacy: "none",
   },
+  "action-held/provider": {
+    about:
+      "a restart or move waits, because a failed, unmanaged resource would keep it from ending",
+    summary: "{cause}",
+    remedy: "Repair {id} or manage it again, then run: {command}",
+    command: "quorate resource cleanup {id}",
+    blocksWork: true,
+    legacy: "none",
+  },
   "action-held/unmanaged": {
     about:
       "a stop or demotion waits for an unmanaged user on its node; critical if that prevents a recovery",
@@ -594,6 +603,13 @@ export const OF_CLUSTER = {
     about: "order constraints contradict each other or a group",
     summary: "{cause}",
     remedy: "Delete or correct one of these constraints: see `{command}`",
+    command: "quorate constraint list",
+    legacy: "none",
+  },
+  "ping-cycle": {
+    about: "a ping rule places a resource that the ping clone depends on, so the rule is suspended",
+    summary: "{cause}",
+    remedy: "Let the ping clone run independently: delete or correct {id}. See `{command}`",
     command: "quorate constraint list",
     legacy: "none",
   },

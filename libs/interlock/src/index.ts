@@ -4,6 +4,7 @@ export { refusalText } from "./refusal.ts";
 export type { PossibleCopy, Refusal, Role } from "./refusal.ts";
 export { leavesOrphansRunning, limitOf } from "./limits.ts";
 export { formerUses, withFormerUses } from "./former-uses.ts";
+export { areTied } from "./ties.ts";
 export { earlierMembers, usesOf } from "./uses.ts";
 export type { Use } from "./uses.ts";
 export { DiskRule } from "./disk-rule.ts";

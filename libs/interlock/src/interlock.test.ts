@@ -37,20 +37,21 @@ function stepOf(text) {
 }
 
 /** A copy is `db@n1`, with `*` if it is promoted, or with `/basis`. The node `lost` is lost. */
-function check(step, held, { ending = [], properties = {} } = {}) {
+function check(step, held, { ending = [], properties = {}, more = "", hasCrashed = false } = {}) {
   const copies = held.split(" ").map((text) => {
     const [resource, node, basis = "active"] = text.replace("*", "").split(/[@/]/);
     return { resource, node, basis, role: text.includes("*") ? "promoted" : "started" };
   });
   const parsed = parseXml(`<configuration>
     <crm_config>${pairs("cluster_property_set", properties)}</crm_config>
-    <resources>${RESOURCES}</resources><constraints>${CONSTRAINTS}</constraints>
+    <resources>${RESOURCES}</resources><constraints>${CONSTRAINTS}${more}</constraints>
   </configuration>`);
   return new Interlock({
     configuration: parsed.value,
     copiesOf: (id) => copies.filter(({ resource }) => resource.split(":")[0] === id),
     ending: () => ending.map(stepOf),
     isLost: (node) => node === "lost",
+    recoversCrash: () => hasCrashed,
   }).check(stepOf(step));
 }
 
@@ -93,6 +94,24 @@ test.each([
   ["stop a@n1", "a@n1 b@lost either@n1", "users"],
 ])("%s beside %s: %s", (step, held, want) => {
   expect(check(step, held)?.rule ?? "allowed").toBe(want);
+});
+
+const colocation = (rsc, other, score = "INFINITY") =>
+  `<rsc_colocation rsc="${rsc}" with-rsc="${other}" score="${score}"/>`;
+
+test.each([
+  ["only ordered", "", "allowed"],
+  ["colocated by preference", colocation("g", "dbs", "500"), "allowed"],
+  ["colocated", colocation("g", "dbs"), "users"],
+  ["colocated in reverse", colocation("dbs", "app"), "users"],
+  ["colocated through another resource", colocation("a", "dbs") + colocation("a", "g"), "users"],
+])("the demotion of a crashed primary under a user that is %s", (_, more, want) => {
+  const refusal = check("demote db@n1", "db@n1* fs@n1", { more, hasCrashed: true });
+  expect(refusal?.rule ?? "allowed").toBe(want);
+});
+
+test("a later member of its group holds the stop of a crashed copy", () => {
+  expect(check("stop fs@n1", "fs@n1 app@n1", { hasCrashed: true }).rule).toBe("users");
 });
 
 test("with fencing disabled, a lost node holds nothing", () => {

@@ -3,7 +3,8 @@
  * wrong plan does no harm. Source: docs/internals/interlock.md.
  *
  * Rule 1: no copy or primary too many.
- * Rule 2: nothing is stopped or demoted under a user on the same node.
+ * Rule 2: nothing is stopped or demoted under a user on the same node. A user that is only ordered
+ * after a copy does not hold its recovery from a crash.
  */
 import type { XmlElement } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
@@ -16,6 +17,7 @@ import {
   requiresFencing,
 } from "./limits.ts";
 import type { PossibleCopy, Refusal, Role } from "./refusal.ts";
+import { areTied } from "./ties.ts";
 import type { Use } from "./uses.ts";
 
 /** An operation, with the node that runs it. */
@@ -35,6 +37,8 @@ export interface Facts {
   /** Returns the stops and demotions that were sent, and have no result yet. */
   readonly ending: () => readonly Step[];
   readonly isLost: (node: NodeName) => boolean;
+  /** True if a monitor has found the copy not running, and the step's failure would fence no node. */
+  readonly recoversCrash?: (step: Step) => boolean;
 }
 
 export class Interlock {
@@ -63,7 +67,7 @@ export class Interlock {
   /** Rule 2. A user also stays down until the stop or demotion underneath has ended. */
   checkUsers(step: Step): Refusal | null {
     const gain = gainOf(step);
-    const holders = gain === null ? this.usersOf(step) : this.#endingUnder(gain);
+    const holders = gain === null ? this.#holdingUsersOf(step) : this.#endingUnder(gain);
     return holders.length === 0 ? null : refusal("users", step, holders);
   }
 
@@ -85,6 +89,13 @@ export class Interlock {
     return protectedUsesOf(this.#facts.configuration, primitiveOf(step)).filter(
       (use) => has({ role }, use.role) && ends(step, use.role) && !this.#hasSubstitute(step, use),
     );
+  }
+
+  #holdingUsersOf(step: Step): readonly PossibleCopy[] {
+    const { configuration, recoversCrash } = this.#facts;
+    const users = this.usersOf(step);
+    if (users.length === 0 || recoversCrash?.(step) !== true) return users;
+    return users.filter((user) => areTied(configuration, primitiveOf(step), primitiveOf(user)));
   }
 
   /** Returns the copies that leave no room for `gain`, or null if there is room. */

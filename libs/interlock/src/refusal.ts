@@ -24,14 +24,26 @@ export interface Refusal {
    * `renamed`: it is similar to a deleted resource that has not stopped, and may be its new name.
    * `possible`: a copy may run beside the confirmed one, and cannot be stopped.
    * `disk`: another resource has the file system that the start would mount.
+   * `provider`: the return to the role needs an unmanaged resource that is down.
    */
-  readonly rule: "copies" | "users" | "unconfirmed" | "deleted" | "renamed" | "possible" | "disk";
+  readonly rule:
+    | "copies"
+    | "users"
+    | "unconfirmed"
+    | "deleted"
+    | "renamed"
+    | "possible"
+    | "disk"
+    | "provider";
   readonly task: string;
   readonly resource: ResourceId;
   readonly node: NodeName;
   /** The copies that are in the way. */
   readonly holders: readonly PossibleCopy[];
-  /** For `possible`: why the copy was not stopped. For `disk`: the UUID. */
+  /**
+   * For `possible`: why the copy was not stopped. For `disk`: the UUID. For `provider`: what
+   * it needs, by which constraint.
+   */
   readonly detail?: string;
 }
 
@@ -39,6 +51,8 @@ const NAMED_HOLDERS_MAX = 3;
 
 export function refusalText({ rule, task, resource, node, holders, detail }: Refusal): string {
   if (rule === "possible") return `${resource} may also run on ${node}: ${detail}`;
+  if (rule === "provider")
+    return `the ${task} of ${resource} on ${node} is held, because it could not return: ${detail}`;
   if (rule === "unconfirmed")
     return `${resource} may still run on ${node}, and its agent there cannot check that`;
   const describe = (one: PossibleCopy): string => {

@@ -142,6 +142,10 @@ function isBinding({ kind, score, symmetrical }: XmlElement["attributes"]): bool
   return score === undefined || parseScore(score) !== 0;
 }
 
+export function primitivesNamed(configuration: XmlElement, name: string): readonly ResourceId[] {
+  return membersOf(configuration, name).flat();
+}
+
 /** A name stands for a resource, the members of a tag, or the primitives of a template. */
 function membersOf(configuration: XmlElement, name: string): Side["members"] {
   const path = resourcePath(configuration, name);

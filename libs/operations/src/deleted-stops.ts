@@ -34,7 +34,7 @@ export function refuseBlockedStops(
   const fixed = active.filter(
     (one) => one.blocked || (!one.managed && remaining.has(one.configId)),
   );
-  const dependentsOf = stopDependents(new Draft(before));
+  const dependentsOf = stopDependents(before);
   for (const [id, exempt] of deletion) {
     const own = active.filter(({ configId }) => configId === id);
     const nodes = nodesOf(own).filter((node) => !exempt.includes(node));

@@ -4,7 +4,6 @@
  * constraints and the meta attributes that made it unmanaged.
  */
 import { type XmlElement, child, clusterValue, effectiveMeta, makeCib } from "@quorate/cib";
-import { Draft } from "./draft.ts";
 import type { Facts, InstanceState } from "./planning.ts";
 import { refuse } from "./refusal.ts";
 import { nodesOf } from "./resources.ts";
@@ -48,7 +47,7 @@ export function refuseUnorderedStops(
     .filter((one) => mayRun(one) || (one.managed && !one.disabled))
     .filter(({ configId }) => byId.get(configId)?.stopsFirst !== true);
   const activeIds = new Set(active.map(({ configId }) => configId));
-  const dependentsOf = stopDependents(new Draft(root));
+  const dependentsOf = stopDependents(root);
   for (const { configId: id } of stoppedAtOnce) {
     const dependent = dependentsOf(id).find((one) => activeIds.has(one));
     if (dependent === undefined) continue;

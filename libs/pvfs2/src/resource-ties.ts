@@ -6,7 +6,8 @@ import {
   child,
   children,
   descendants,
-  orderedStarts,
+  dependenciesOf,
+  ordersIn,
   ownMeta,
   parseBoolean,
   parseScore,
@@ -89,17 +90,18 @@ function colocatedPairs({ groups, constraints, primitivesOf }: Resources): reado
 
 function orderedPairs({ groups, constraints, primitivesOf }: Resources): readonly Pair[] {
   const ofGroups = groups.filter((group) => !isOff(group, "ordered")).map(primitivesIn);
-  const ofConstraints = constraints("rsc_order").filter(isMandatory).flatMap(orderedStarts);
+  const ofConstraints = dependenciesOf(
+    constraints("rsc_order").flatMap((one) => ordersIn(one)),
+  ).filter(
+    ({ ordersStarts, order, providers, users }) =>
+      ordersStarts && !order.isAnyOf && providers.role === "started" && users.role === "started",
+  );
   return [
     ...ofGroups.flatMap(consecutive),
-    ...ofConstraints.flatMap(([first, then]) => pairs(primitivesOf(first), primitivesOf(then))),
+    ...ofConstraints.flatMap(({ providers, users }) =>
+      pairs(providers.names.flatMap(primitivesOf), users.names.flatMap(primitivesOf)),
+    ),
   ];
-}
-
-function isMandatory(order: XmlElement): boolean {
-  const kind = attribute(order, "kind");
-  if (kind !== null) return kind.toLowerCase() === "mandatory";
-  return parseScore(attribute(order, "score") ?? "INFINITY") !== 0;
 }
 
 function isOff(group: XmlElement, name: string): boolean {

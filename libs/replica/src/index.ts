@@ -153,6 +153,7 @@ export { type LinkEnd, type OrderLink, orderLinks } from "./state/order-links.ts
 export { lastOperationOf } from "./state/unverified-history.ts";
 export { definitionCopier } from "./state/last-definition.ts";
 export { outlookOf } from "./state/stop-outlook.ts";
+export { crashedCopies, hasCrashed } from "./state/crashed-copies.ts";
 export { doubtfulCopy } from "./state/doubtful-copies.ts";
 export { maintenanceSettings } from "./state/maintenance-settings.ts";
 export { lastUnwatchedTransition, needsRecheck } from "./state/rechecks.ts";

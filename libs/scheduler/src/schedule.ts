@@ -7,7 +7,12 @@
  */
 import type { Cib } from "@quorate/cib";
 import { child } from "@quorate/cib";
-import { type Amendment, applyAmendments, avoidPinned } from "./actions/amendments.ts";
+import {
+  type Amendment,
+  applyAmendments,
+  applyPreferences,
+  avoidPinned,
+} from "./actions/amendments.ts";
 import { replanAwaitedStarts } from "./actions/awaited-starts.ts";
 import { planActions } from "./actions/collective-actions.ts";
 import { clearOrphanFailCounts, planDefinitionChanges } from "./actions/definition-changes.ts";
@@ -18,7 +23,7 @@ import { assignAll } from "./assign/assign.ts";
 import { addInternalColocations, applyCriteria } from "./assign/initial-scores.ts";
 import { orderRemoteActions, disableGuestToContainerOrderings } from "./order/remote-orderings.ts";
 import { readConstraints } from "./constraints/read-constraints.ts";
-import type { Cluster } from "./model/cluster.ts";
+import type { AssumedAttribute, Cluster } from "./model/cluster.ts";
 import {
   type AbsentPrimary,
   banAbsentPrimaries,
@@ -58,14 +63,15 @@ export function schedule(
   cib: Cib,
   nowMs: number,
   ranked: "all" | "acted" | "none" = "all",
-  { ignoresStickiness = false, amendments = [] }: Partial<Variations> = {},
+  { ignoresStickiness = false, amendments = [], assumed = [] }: Partial<Variations> = {},
 ): Decision {
-  return decide(cib, nowMs, { ranked, ignoresStickiness, amendments, absent: [] });
+  return decide(cib, nowMs, { ranked, ignoresStickiness, amendments, assumed, absent: [] });
 }
 
 interface Variations {
   readonly ignoresStickiness: boolean;
   readonly amendments: readonly Amendment[];
+  readonly assumed: readonly AssumedAttribute[];
 }
 
 interface RunOptions extends Variations {
@@ -79,11 +85,13 @@ function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
   const { cluster, histories } = readCluster(cib, nowMs, ignoresStickiness);
   const state = reportState(cluster);
   applyAmendments(cluster, amendments);
+  cluster.assumed.push(...options.assumed);
 
   readConstraints(cluster, child(child(cib.root, "configuration") ?? cib.root, "constraints"));
   applyCriteria(cluster);
   banAbsentPrimaries(cluster, absent);
   avoidPinned(cluster);
+  applyPreferences(cluster, amendments);
   for (const resource of cluster.resources) addInternalColocations(cluster, resource);
   for (const resource of cluster.resources) addInternalOrderings(cluster, resource);
   planDefinitionChanges(cluster, histories);

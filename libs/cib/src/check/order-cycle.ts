@@ -3,9 +3,10 @@
  * nothing shows the mistake until a failover, in which each start waits for another.
  */
 import type { Issue } from "@quorate/core";
+import { type Order, type OrderSide, ordersIn } from "../constraints/orders.ts";
 import type { XmlElement } from "../types.ts";
 import { parseBoolean } from "../values.ts";
-import { attribute, child, children, withAttribute } from "../xml/element.ts";
+import { attribute, child, children } from "../xml/element.ts";
 import { liveIssue } from "./issue-for-element.ts";
 
 export interface OrderCycle {
@@ -47,14 +48,6 @@ export function orderCycleWarnings(root: XmlElement): readonly Issue[] {
   );
 }
 
-/** Returns the pairs of resources whose starts an order puts after each other, as written. */
-export function orderedStarts(order: XmlElement): readonly (readonly [string, string])[] {
-  return orderEdges(withAttribute(order, "symmetrical", "false")).flatMap(({ from, to }) => {
-    const [[first, task], [then, next]] = [from.split(" "), to.split(" ")];
-    return task === "start" && next === "start" ? [[first!, then!] as const] : [];
-  });
-}
-
 function findCycle(configuration: XmlElement): OrderCycle | null {
   const section = (name: string): readonly XmlElement[] =>
     child(configuration, name)?.children ?? [];
@@ -64,7 +57,7 @@ function findCycle(configuration: XmlElement): OrderCycle | null {
   if (orders.length === 0) return null;
   const all = [
     ...[...section("resources"), ...section("tags")].flatMap(innerEdges),
-    ...orders.flatMap(orderEdges),
+    ...orders.flatMap((one) => ordersIn(one)).flatMap(orderEdges),
   ];
   const origins = new Set(
     withoutLooseEnds(withoutLooseEnds(all, "from", "to"), "to", "from").map(({ origin }) => origin),
@@ -97,38 +90,30 @@ function innerEdges(origin: XmlElement): readonly Edge[] {
     ...ids.map((one) => edge(`${one} start end`, `${id} start end`)),
     ...members.flatMap(innerEdges),
     ...(origin.name === "group" && !isUnordered
-      ? sequence(
-          ids.map((one) => [[one, "start"]]),
-          origin,
-        )
+      ? ids.slice(1).map((one, at) => edge(`${ids[at]} start end`, `${one} start begin`))
       : []),
   ];
 }
 
-type Step = readonly [resource: string, task: string];
-
-function orderEdges(order: XmlElement): readonly Edge[] {
-  const { first = "", then = "", "first-action": task = "start" } = order.attributes;
-  const sets = children(order, "resource_set");
-  if (sets.length === 0)
-    return sequence([[[first, task]], [[then, attribute(order, "then-action") ?? task]]], order);
-  const stages = sets.flatMap((set) => {
-    const steps = set.children.map((one): Step => [idOf(one), attribute(set, "action") ?? "start"]);
-    if (isOff(set, "require-all")) return [[]];
-    return isOff(set, "sequential") ? [steps] : steps.map((step) => [step]);
-  });
-  return sequence(stages, order);
-}
-
-/** Puts each step of a stage before each step of the next one. */
-function sequence(stages: readonly (readonly Step[])[], origin: XmlElement): readonly Edge[] {
-  const edge = ([first, task]: Step, [then, next]: Step): Edge =>
-    task in INVERSE && next in INVERSE && !isOff(origin, "symmetrical")
-      ? { from: `${then} ${INVERSE[next]} end`, to: `${first} ${INVERSE[task]} begin`, origin }
-      : { from: `${first} ${task} end`, to: `${then} ${next} begin`, origin };
-  return stages
-    .slice(1)
-    .flatMap((stage, at) => stage.flatMap((then) => stages[at]!.map((first) => edge(first, then))));
+/** Of several alternatives, none is certain to be waited for. */
+function orderEdges({
+  constraint: origin,
+  isSymmetrical,
+  isAnyOf,
+  first,
+  next,
+}: Order): readonly Edge[] {
+  if (isAnyOf && child(origin, "resource_set") !== null) return [];
+  const isInverted = isSymmetrical && first.task in INVERSE && next.task in INVERSE;
+  const [earlier, later] = isInverted ? [next, first] : [first, next];
+  const taskOf = ({ task }: OrderSide): string => (isInverted ? INVERSE[task]! : task);
+  return later.names.flatMap((to) =>
+    earlier.names.map((from) => ({
+      from: `${from} ${taskOf(earlier)} end`,
+      to: `${to} ${taskOf(later)} begin`,
+      origin,
+    })),
+  );
 }
 
 /** Removes the edges that no cycle leads to, as a topological sort would. */

@@ -10,6 +10,7 @@ import {
   isTrue,
   memoized,
   orderCycle,
+  pingCycles,
   readMeta,
   referenceResolver,
 } from "@quorate/cib";
@@ -20,6 +21,7 @@ export function* configurationFindings(cib: Cib): Iterable<Finding> {
   const { root } = cib;
   const cycle = orderCycle(root);
   if (cycle !== null) yield finding("order-cycle", { cause: cycle.text });
+  yield* pingCycleFindings(configurationOf(root));
   const { ofDefaults, ofResources } = unmanagedIn(configurationOf(root));
   if (clusterValue(cib, "maintenance-mode")) yield finding("maintenance/cluster", {});
   else yield* ofDefaults.slice(0, 1);
@@ -72,4 +74,15 @@ function isOn(sets: readonly XmlElement[], name: string): boolean {
   return sets
     .flatMap((set) => (child(set, "rule") === null ? set.children : []))
     .some(({ attributes }) => attributes["name"] === name && isTrue(attributes["value"] ?? null));
+}
+
+function pingCycleFindings(configuration: XmlElement): readonly Finding[] {
+  const byPing = Map.groupBy(pingCycles(configuration), ({ ping }) => ping.id);
+  return [...byPing].map(([resource, cycles]) => {
+    const { constraint: id } = cycles[0]!;
+    const cause =
+      `The ping rule of ${cycles.map(({ location }) => location).join(", ")} is suspended: ` +
+      `it would move a resource on which ${resource} depends, by constraint ${id}`;
+    return finding("ping-cycle", { resource, id, cause });
+  });
 }

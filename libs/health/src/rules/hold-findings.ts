@@ -11,7 +11,15 @@ interface Copy {
 
 /** The interlock's refusal, with its text as the `cause`. */
 export interface HeldAction extends Copy {
-  readonly rule: "copies" | "users" | "unconfirmed" | "deleted" | "renamed" | "possible" | "disk";
+  readonly rule:
+    | "copies"
+    | "users"
+    | "unconfirmed"
+    | "deleted"
+    | "renamed"
+    | "possible"
+    | "disk"
+    | "provider";
   readonly task: string;
   readonly holders: readonly Copy[];
   readonly cause: string;
@@ -22,6 +30,7 @@ const HOLDER_ENTRIES = {
   deleted: "action-held/deleted",
   renamed: "action-held/renamed",
   disk: "action-held/disk",
+  provider: "action-held/provider",
 } as const;
 
 /** Critical if the resource does not serve in the role that it should, or is not recovered. */

@@ -1,7 +1,8 @@
 /** The failover budget of a configuration, regardless of where its resources run now. */
 import { type Cib, attribute, child, clusterValue, descendants } from "@quorate/cib";
 import { allFenceDevices, readDeviceOptions } from "@quorate/fencing-gateway";
-import { asFreshCluster, fullNodes, schedule } from "@quorate/scheduler";
+import { asFreshCluster, fullNodes } from "@quorate/scheduler";
+import { planTransition } from "../planning/plan-transition.ts";
 import { RACE_DELAY_MS } from "../fence-state/race-head-start.ts";
 import { withAgentAttributes } from "./agent-attributes.ts";
 import { type FailoverBudget, type NoticeSettings, failoverBudget } from "./failover-budget.ts";
@@ -16,7 +17,7 @@ export function budgetOf(
   const isTwoNode = settings.isTwoNode ?? (nodes.length === 2 && clusterValue(cib, "two-node"));
   const mode = isTwoNode ? { twoNodes: { raceDelayMs: RACE_DELAY_MS } } : {};
   const fresh = withAgentAttributes(asFreshCluster(cib, nowMs, nodes), cib, nodes);
-  const { graph } = schedule(fresh, nowMs);
+  const { graph } = planTransition(fresh, nowMs);
   return failoverBudget({ cib, nodes, graph, settings, ...mode });
 }
 

@@ -2,7 +2,8 @@
 import { type Cib, isClusterStopRequested, orderCycle } from "@quorate/cib";
 import type { ResourceId, WallMs } from "@quorate/core";
 import { type Finding, familyOf, finding, judgeServices, lastingFindings } from "@quorate/health";
-import { type Candidate, type Decision, type Placements, schedule } from "@quorate/scheduler";
+import type { Candidate, Decision, Placements } from "@quorate/scheduler";
+import { planTransition } from "../planning/plan-transition.ts";
 import type { Obstacle } from "./readiness-report.ts";
 
 interface Present {
@@ -56,7 +57,7 @@ function bannedEverywhere(
     .filter(({ online, standby, maintenance }) => online && !standby && !maintenance)
     .map(({ name }) => name);
   if (stopped.length === 0 || usable.length === 0) return [];
-  const { assignments } = schedule(cib, nowMs, "all");
+  const { assignments } = planTransition(cib, nowMs, "all");
   const isBanned = ({ terms }: Candidate): boolean =>
     terms.some(({ source, score }) => source === "location" && score < 0);
   return stopped.flatMap(({ id, leaves }) => {

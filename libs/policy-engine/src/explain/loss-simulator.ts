@@ -1,25 +1,22 @@
-/** Holds the state before any loss, and asks the scheduler about the state after one. Pure. */
+/** Holds the state before any loss, and asks the planner about the state after one. Pure. */
 import { type Cib, effectiveMeta, parseBoolean, parseScore } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { configuredId } from "@quorate/replica";
 import {
   type Decision,
-  type Loss,
-  type LossOutcome,
-  type Outage,
   type Placements,
   lossScopes,
   nodesOf,
   placementsOf,
-  schedule,
-  simulateLoss,
 } from "@quorate/scheduler";
 import { RACE_DELAY_MS } from "../fence-state/race-head-start.ts";
+import { planTransition } from "../planning/plan-transition.ts";
 import { assumingLost } from "../snapshot/scheduler-input.ts";
 import { cycleObstacles, downObstacles } from "./down-resources.ts";
 import { type FailoverBudget, failoverBudget, longestPathMs } from "./failover-budget.ts";
 import { type Lack, drilledLacks } from "./machine-faults.ts";
 import { MoveEvidence } from "./move-evidence.ts";
+import { type Loss, type LossOutcome, type Outage, simulateLoss } from "./node-loss.ts";
 import { OutageExplainer } from "./outage-causes.ts";
 import type { ReadinessInput } from "./readiness-input.ts";
 import { type NodeReadiness, type Obstacle, namesText } from "./readiness-report.ts";
@@ -57,7 +54,7 @@ export class LossSimulator {
 
   constructor(input: ReadinessInput) {
     const { cib, nowMs, settings, votes } = input;
-    const decision = schedule(cib, nowMs, "none");
+    const decision = planTransition(cib, nowMs, "none");
     const before = placementsOf(decision);
     const online = decision.state.nodes.filter((node) => node.online).map(({ name }) => name);
     const mode = votes.mayContinueAlone ? { twoNodes: { raceDelayMs: RACE_DELAY_MS } } : {};

@@ -1,7 +1,8 @@
 /** Says how well a predicted move is known to work: simulated, checked or drilled. Pure. */
 import type { NodeName, ResourceId, WallMs } from "@quorate/core";
 import type { StartCheck } from "@quorate/health";
-import type { Move, Placements } from "@quorate/scheduler";
+import type { Placements } from "@quorate/scheduler";
+import type { Move } from "./node-loss.ts";
 import type { DrillResults } from "../fence-state/drill-results.ts";
 import { type Evidence, type NotChecked, weakest } from "./readiness-report.ts";
 

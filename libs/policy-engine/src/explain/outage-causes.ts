@@ -1,8 +1,8 @@
 /** Finds out why resources would stay down after a loss, and what would help. Pure. */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import { type Outage, explainOutage } from "@quorate/scheduler";
 import { type Lack, mergedLacks } from "./machine-faults.ts";
+import { type Outage, explainOutage } from "./node-loss.ts";
 import type { Obstacle } from "./readiness-report.ts";
 
 /**

@@ -4,7 +4,7 @@
  */
 import type { NodeName, WallMs } from "@quorate/core";
 import type { PromotionState } from "@quorate/health";
-import type { Move } from "@quorate/scheduler";
+import type { Move } from "./node-loss.ts";
 import { type Obstacle, namesText } from "./readiness-report.ts";
 
 export interface DatabaseLoss {

@@ -1,7 +1,7 @@
 /** The answer of `quorate readiness`: would a failover work right now? */
 import type { NodeName, ResourceId, WallMs } from "@quorate/core";
 import type { Finding } from "@quorate/health";
-import type { Move } from "@quorate/scheduler";
+import type { Move } from "./node-loss.ts";
 
 /** `unknown`: no obstacle was found, but a necessary fact could not be checked. */
 export type Verdict = "yes" | "no" | "unknown";

@@ -1,7 +1,7 @@
 /** Converts an action of the transition graph into an operation for an executor. */
 import type { Operation } from "@quorate/executor";
 import { type NodeName, type ResourceId, assert } from "@quorate/core";
-import { type PossibleCopy, gainOf } from "@quorate/interlock";
+import { type PossibleCopy, type Step, gainOf } from "@quorate/interlock";
 import type { Action, Graph } from "@quorate/transition";
 
 /**
@@ -68,4 +68,8 @@ export function actionIdOf(
 /** Returns the copies that the graph's operations may create or promote. */
 export function gainsIn({ actions }: Graph): readonly PossibleCopy[] {
   return actions.filter(isOperation).flatMap((action) => gainOf(action) ?? []);
+}
+
+export function fencesOnFailure({ meta }: Pick<Step, "meta">): boolean {
+  return meta?.["on_fail"]?.toLowerCase() === "fence";
 }

@@ -14,6 +14,7 @@ export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions"
   readonly refusals?: readonly Refusal[];
   readonly held?: readonly ResourceId[];
   readonly postponed?: readonly ResourceId[];
+  readonly needsFollowUp?: boolean;
   /** Has at least the unmanaged resources. */
   readonly state?: { readonly resources: readonly Pick<ResourceState, "configId" | "managed">[] };
 };

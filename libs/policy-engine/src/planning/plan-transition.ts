@@ -22,7 +22,6 @@ import { orderUsersFirst } from "./graph/user-orderings.ts";
 import { postponedResources, withHeldBlocked } from "./held-summary.ts";
 import { FACT_RULES, GRAPH_RULES, PLACEMENT_RULES } from "./rules/all-rules.ts";
 import type { Draft, Mark, Restriction, Snapshot } from "./rules/rule.ts";
-import { withoutUsersOfFailed } from "./rules/unserved-users.ts";
 
 export interface Plan extends Decision {
   /** The actions that the interlock would refuse, and that the graph therefore lacks. */
@@ -31,13 +30,16 @@ export interface Plan extends Decision {
   readonly held: readonly ResourceId[];
   /** The resources of which a hold has removed any action. */
   readonly postponed: readonly ResourceId[];
+  /** True if the planner must run again once this plan has been carried out. */
+  readonly needsFollowUp: boolean;
 }
 
-/** `cib` may have facts: see snapshot/scheduler-input.ts. `ranked` is that of `schedule`. */
+/** `cib` may have facts: see snapshot/scheduler-input.ts. The options are those of `schedule`. */
 export function planTransition(
   cib: Cib,
   nowMs: number,
   ranked: "all" | "acted" | "none" = "all",
+  { ignoresStickiness = false }: { readonly ignoresStickiness?: boolean } = {},
 ): Plan {
   const snapshot: Snapshot = {
     cib,
@@ -46,8 +48,14 @@ export function planTransition(
     facts: factsOf(cib),
   };
   const given = FACT_RULES.flatMap((rule) => rule(snapshot));
+  const amendments = given.filter((one) => "kind" in one);
+  const assumed = given.filter((one) => "constraint" in one);
   const run = (more: readonly Amendment[]): Decision =>
-    schedule(cib, nowMs, ranked, { amendments: [...given, ...more] });
+    schedule(cib, nowMs, ranked, {
+      amendments: [...amendments, ...more],
+      assumed,
+      ignoresStickiness,
+    });
 
   let draft = firstDraft(snapshot, run([]));
   // Each repetition restricts at least one more copy, and no pin is ever withdrawn
@@ -75,16 +83,11 @@ function draftOf(
   const graph = withCorrectionsProbed({ ...unrestricted, graph: stopping }, facts.doubtful);
   const decision = { ...scheduled, graph };
   const pins = new Set(restrictions.filter(({ kind }) => kind === "pin").map(placeKey));
-  const ordered = orderUsersFirst(decision, configuration);
-  const refusals = restrictions.flatMap(({ refusal }) => refusal ?? []);
   return {
     ...fixed,
     restrictions,
     decision,
-    ordered: {
-      ...ordered,
-      graph: withoutUsersOfFailed({ ...decision, graph: ordered.graph }, refusals, configuration),
-    },
+    ordered: orderUsersFirst(decision, configuration),
     isPinned: (place) => pins.has(placeKey(place)),
   };
 }
@@ -103,7 +106,10 @@ function restrict(draft: Draft): readonly Restriction[] | null {
     );
     if (found.size === 0) continue;
     const isRefused = [...found.values()].some(({ refusal }) => refusal !== undefined);
-    const kept = draft.restrictions.filter(({ isProvisional }) => !(isRefused && isProvisional));
+    const superseded = new Set(Array.from(found.values(), ({ supersedes }) => supersedes));
+    const kept = draft.restrictions.filter(
+      ({ isProvisional, reason }) => !(isRefused && isProvisional) && !superseded.has(reason),
+    );
     return [...kept, ...found.values()];
   }
   return null;
@@ -127,7 +133,21 @@ function planOf(draft: Draft): Plan {
     ],
     held: [...held],
     postponed: postponedResources(full, graph),
+    needsFollowUp: fencesUnmanagedCopy(decision),
   };
+}
+
+/** The scheduler takes an unmanaged copy for active until its node has been fenced. */
+function fencesUnmanagedCopy({ fencing, state }: Decision): boolean {
+  const fenced = new Set(fencing.flatMap(({ op, node }) => (op === "on" ? [] : node)));
+  if (fenced.size === 0) return false;
+  return (
+    state.nodes.some(({ name, maintenance }) => maintenance && fenced.has(name)) ||
+    state.resources.some(
+      ({ managed, blocked, runningOn }) =>
+        (!managed || blocked) && runningOn.some((node) => fenced.has(node)),
+    )
+  );
 }
 
 function withMarks(graph: Graph, marks: readonly Mark[]): Graph {

@@ -9,7 +9,6 @@ import {
   type Placements,
   nodesOf,
   placementsOf,
-  schedule,
   withConstraint,
   withoutConstraint,
 } from "@quorate/scheduler";
@@ -109,7 +108,7 @@ export function wouldRevert(cib: Cib, nowMs: number, step: RebalanceStep): boole
 
 /** A move to a node that another resource has yet to leave comes late, so that they never share. */
 function preferredMoves({ cib, placements }: Layout, nowMs: number): readonly Relocation[] {
-  const preferred = placementsOf(schedule(cib, nowMs, "none", { ignoresStickiness: true }));
+  const preferred = placementsOf(planTransition(cib, nowMs, "none", { ignoresStickiness: true }));
   const moves = relocations(placements, preferred);
   const rank = ({ role, to }: Relocation): number =>
     role === "Promoted" ? 0 : 1 + moves.filter(({ from }) => from === to).length;

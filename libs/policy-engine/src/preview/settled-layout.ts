@@ -1,14 +1,9 @@
 /** Predicts where the resources run once the cluster has done all its work. Pure. */
 import type { Cib } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import {
-  type Decision,
-  type Placements,
-  nodesOf,
-  placementsOf,
-  simulateGraph,
-} from "@quorate/scheduler";
+import { type Decision, type Placements, nodesOf, placementsOf } from "@quorate/scheduler";
 import { planTransition } from "../planning/plan-transition.ts";
+import { simulatePlan } from "../planning/simulate-plan.ts";
 
 export interface Layout {
   readonly cib: Cib;
@@ -27,7 +22,7 @@ export function settledLayout(start: Cib, nowMs: number): Layout {
     const decision = planTransition(cib, nowMs, "none");
     if (round === TRANSITIONS_MAX || decision.actions.every(({ blocked }) => blocked))
       return { cib, decision, placements: placementsOf(decision) };
-    cib = simulateGraph(cib, decision, nowMs).after;
+    cib = simulatePlan(cib, decision, nowMs);
   }
 }
 

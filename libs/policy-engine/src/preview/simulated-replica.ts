@@ -18,13 +18,21 @@ import {
   updateDeletions,
   seedLedger,
 } from "@quorate/replica";
-import { type ResourceState, injectOperation, readState, simulateGraph } from "@quorate/scheduler";
+import {
+  type ClusterState,
+  type ResourceState,
+  injectOperation,
+  readState,
+} from "@quorate/scheduler";
 import { orderedAction } from "../fence-state/manual-fencing.ts";
 import { withStoppedNodes } from "../node-state/stopped-nodes.ts";
 import { withDeleted } from "../snapshot/with-deleted.ts";
 import { withFormerOrders } from "../snapshot/with-former-orders.ts";
 import { formerOrderTexts } from "./former-order-texts.ts";
 import { type Plan, planTransition } from "../planning/plan-transition.ts";
+import { simulatePlan } from "../planning/simulate-plan.ts";
+import { factsOf, withFacts } from "../snapshot/facts.ts";
+import { visibleFacts } from "./visible-facts.ts";
 import { knownHolds } from "../problems/reported-holds.ts";
 
 interface SimulatedPlan extends Plan {
@@ -68,7 +76,10 @@ export function simulatedReplica(
   nowMs: number,
   { stops = [], ordersDeletions = false, sparesUsers = false }: DeletionSteps = {},
 ): SimulatedReplica {
-  const replica = replicaOf(start, nowMs);
+  const startState = readState(start, nowMs);
+  const replica = replicaOf(start, startState, nowMs);
+  /** The CIB before the changes that the next transition is for. */
+  let settled = start;
   const decisions: SimulatedPlan[] = [];
   let index = 0;
   const apply = (commandOf: (about: CommandHeader) => Command): void => {
@@ -92,14 +103,16 @@ export function simulatedReplica(
   const transition = (): void => {
     const known = withStoppedNodes(replica.cib, replica);
     const input = withFormerOrders(withDeleted(known, replica), replica);
-    const decision = planTransition(input, nowMs, "acted");
+    const state = settled === start ? startState : readState(settled, nowMs);
+    const facts = visibleFacts(state, factsOf(input));
+    const decision = planTransition(withFacts(input, facts), nowMs, "acted");
     const fencing = decision.fencing.map((one) => {
       const op = orderedAction(replica, one.node, one.op);
       return op === "off" || op === "reboot" ? { ...one, op } : one;
     });
     const keptOrders = formerOrderTexts(decision.graph, configurationOf(input.root));
     decisions.push({ ...decision, fencing, keptOrders });
-    const { root } = simulateGraph(input, decision, nowMs).after;
+    const { root } = simulatePlan(input, decision, nowMs);
     replica.cib = makeCib(withSection(root, configurationOf(replica.cib.root)));
   };
   const stopDeleted = (): void => {
@@ -118,11 +131,13 @@ export function simulatedReplica(
       if (replica.deletions === deletions) return;
     }
     transition();
+    if (decisions.at(-1)!.needsFollowUp) transition();
   };
   const settle = (): void => {
     if (index === 0) return;
     runTransitions();
     replica.notes.formerOrders = [];
+    settled = replica.cib;
   };
   if (stops.length > 0) {
     const { root } = replica.cib;
@@ -151,8 +166,7 @@ export function holdWarnings({
  * Resets `num_updates` to 0. Otherwise a CIB that the user read earlier could be rejected as stale
  * merely because the status section has changed since.
  */
-function replicaOf(cib: Cib, nowMs: number): Replica {
-  const { nodes } = readState(cib, nowMs);
+function replicaOf(cib: Cib, { nodes }: ClusterState, nowMs: number): Replica {
   const names = nodes.map(({ name }) => name);
   const replica = createReplica(names, makeCib(withAttribute(cib.root, "num_updates", "0")));
   for (const { name, online, pending, unclean } of nodes) {

@@ -6,9 +6,9 @@ import {
   INFINITY_SCORE,
   type XmlElement,
   child,
+  colocationsOf,
   configurationOf,
-  parseScore,
-  parseWord,
+  ordersOf,
 } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import { configuredId, resourceIndex } from "@quorate/replica";
@@ -88,36 +88,29 @@ function partitionsOf(replica: Indexed): Partitions {
   const links = (child(configuration, "constraints")?.children ?? [])
     .filter(({ name }) => LINKING.has(name))
     .map((element) => ({ element, tops: resourcesOf(element).map((id) => topOf(replica, id)) }));
+  const [orders, colocations] = [ordersOf(configuration), colocationsOf(configuration)];
+  const strict = new Set(
+    [
+      ...orders.filter(({ kind, isAnyOf }) => kind !== "Optional" || isAnyOf),
+      ...colocations.filter(({ score }) => Math.abs(score) >= INFINITY_SCORE),
+    ].map(({ constraint }) => constraint),
+  );
+  const isLoose = (element: XmlElement, name: string): boolean =>
+    element.name === name && !strict.has(element);
   // With `clone-min` or `restart-type`, even an optional order blocks or restarts a resource
   const ties = links.filter(
-    ({ element, tops }) => !isOptionalOrder(element) || !tops.every((id) => isSingle(replica, id)),
+    ({ element, tops }) =>
+      !isLoose(element, "rsc_order") || !tops.every((id) => isSingle(replica, id)),
   );
   const linked = partition(links.map(({ tops }) => tops));
   const isAllTied = ties.length === links.length || setsRestartType(configuration);
   const tied = isAllTied ? linked : partition(ties.map(({ tops }) => tops));
-  const binding = (isAllTied ? links : ties).filter(({ element }) => !isFiniteColocation(element));
+  const binding = (isAllTied ? links : ties).filter(
+    ({ element }) => !isLoose(element, "rsc_colocation"),
+  );
   const partitions = { linked, tied, mandatory: partition(binding.map(({ tops }) => tops)) };
   PARTITIONS.set(configuration, partitions);
   return partitions;
-}
-
-function isOptionalOrder({ name, attributes: { kind, score }, children }: XmlElement): boolean {
-  const isOptional = (text: string): boolean => parseWord(text, ["Optional"]) !== null;
-  const staysOptional = ({ attributes: set }: XmlElement): boolean =>
-    isOptional(set["kind"] ?? "Optional") &&
-    (set["require-all"] ?? "true") === "true" &&
-    !("id-ref" in set);
-  if (name !== "rsc_order" || !children.every(staysOptional)) return false;
-  return kind === undefined ? score !== undefined && parseScore(score) === 0 : isOptional(kind);
-}
-
-function isFiniteColocation(constraint: XmlElement): boolean {
-  const hasFiniteScore = ({ attributes }: XmlElement): boolean => {
-    const score = parseScore(attributes["score"] ?? constraint.attributes["score"] ?? "INFINITY");
-    return Math.abs(score) < INFINITY_SCORE && !("id-ref" in attributes);
-  };
-  const { name, children } = constraint;
-  return name === "rsc_colocation" && [constraint, ...children].every(hasFiniteScore);
 }
 
 function setsRestartType({ attributes, children }: XmlElement): boolean {

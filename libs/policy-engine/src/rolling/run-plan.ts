@@ -2,7 +2,7 @@
 import type { Cib } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { type RunNode, configuredId, withRunMarks } from "@quorate/replica";
-import { simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
+import { withoutNegativeProbes } from "@quorate/scheduler";
 import { isHold } from "@quorate/health";
 import { namesText } from "../explain/readiness-report.ts";
 import {
@@ -15,6 +15,7 @@ import {
 } from "./cluster-survey.ts";
 import { nextNode } from "./run-nodes.ts";
 import { planTransition } from "../planning/plan-transition.ts";
+import { simulatePlan } from "../planning/simulate-plan.ts";
 
 export interface RunPlan {
   /** In the expected order. */
@@ -110,7 +111,7 @@ export function calmedAt(start: Cib, nowMs: number, { nodes, pending, turn }: Po
       const service = survey.services.find(({ instances }) => instances.includes(id));
       if (service !== undefined) started.add(`${service.resource} ${node}`);
     }
-    cib = simulateGraph(cib, decision, nowMs).after;
+    cib = simulatePlan(cib, decision, nowMs);
   }
 }
 

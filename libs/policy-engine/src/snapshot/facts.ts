@@ -5,8 +5,8 @@
  * file reads it.
  */
 import { type Cib, child, makeElement, memoized, withAttribute, withSection } from "@quorate/cib";
-import type { NodeName, ResourceId } from "@quorate/core";
-import type { PossibleCopy } from "@quorate/interlock";
+import type { NodeName, ResourceId, WallMs } from "@quorate/core";
+import type { PossibleCopy, Role } from "@quorate/interlock";
 
 export interface Place {
   readonly resource: ResourceId;
@@ -66,7 +66,14 @@ export interface Successor {
   readonly holders: readonly PossibleCopy[];
 }
 
-/** The facts that follow from the holder ledger. */
+/** A role that a primitive has had, and that none of its copies has now. */
+export interface LostRole {
+  readonly resource: ResourceId;
+  readonly role: Role;
+  readonly atMs: WallMs;
+}
+
+/** The facts that follow from the holder ledger and its notes. */
 export interface LedgerFacts {
   readonly unreachable: readonly UnreachableNode[];
   readonly unresponsive: readonly UnresponsiveNode[];
@@ -74,12 +81,17 @@ export interface LedgerFacts {
   readonly successors: readonly Successor[];
   /** The deleted primitives that have yet to stop. */
   readonly deleted: readonly ResourceId[];
+  /** The copies that a monitor has found not running, and that have yet to stop. */
+  readonly crashed: readonly (Place & { readonly role: Role })[];
 }
 
 export interface Facts extends LedgerFacts {
   readonly doubtful: readonly ListedCopy[];
   /** The holders whose probes answer "not installed" or "invalid parameter". */
   readonly unconfirmed: readonly Place[];
+  readonly lostRoles: readonly LostRole[];
+  /** The node on which each primitive was last promoted. */
+  readonly lastPrimaries: readonly Place[];
   /** For a prediction: the starts that would fail, for a reason that the CIB does not show. */
   readonly failingStarts: readonly Place[];
 }
@@ -90,9 +102,17 @@ export const NO_LEDGER_FACTS: LedgerFacts = {
   arrivals: [],
   successors: [],
   deleted: [],
+  crashed: [],
 };
 
-const NO_FACTS: Facts = { ...NO_LEDGER_FACTS, doubtful: [], unconfirmed: [], failingStarts: [] };
+const NO_FACTS: Facts = {
+  ...NO_LEDGER_FACTS,
+  doubtful: [],
+  unconfirmed: [],
+  lostRoles: [],
+  lastPrimaries: [],
+  failingStarts: [],
+};
 const ATTRIBUTE = "quorate-facts";
 
 const factsIn = memoized(({ attributes }): Facts => {

@@ -5,6 +5,7 @@ import {
   type Replica,
   allHolders,
   configuredId,
+  crashedCopies,
   holdersOf,
   isLost,
 } from "@quorate/replica";
@@ -12,9 +13,9 @@ import { activeOn } from "../resource-state/active-resources.ts";
 import { copyOf } from "../resource-state/holder-copies.ts";
 import { unseenOn } from "../resource-state/ledger-absence.ts";
 import { type DeletionState, possibleNewNames, waitingSuccessors } from "./deleted-holders.ts";
-import type { LedgerFacts, Successor, UnreachableNode } from "./facts.ts";
+import type { Facts, LedgerFacts, LostRole, Place, Successor, UnreachableNode } from "./facts.ts";
 
-export type LedgerState = DeletionState & Pick<Replica, "featureLevel" | "index">;
+export type LedgerState = DeletionState & Pick<Replica, "featureLevel" | "index" | "notes">;
 
 /** What only the DC knows. */
 export interface DcView {
@@ -42,7 +43,19 @@ export function ledgerFacts(replica: LedgerState, dc: DcView | null = null): Led
     ),
     successors: successorsOf(replica),
     deleted: replica.deletions.flatMap(({ primitives }) => primitives.map(({ id }) => id)),
+    crashed: crashedCopies(replica).map(({ resource, node, role }) => ({ resource, node, role })),
   };
+}
+
+export function roleFacts({ notes }: LedgerState): Pick<Facts, "lostRoles" | "lastPrimaries"> {
+  const lostRoles: LostRole[] = [];
+  const lastPrimaries: Place[] = [];
+  for (const [resource, { stoppedAtMs, demotedAtMs = null, primaryNode }] of notes.lastRoles) {
+    if (stoppedAtMs !== null) lostRoles.push({ resource, role: "started", atMs: stoppedAtMs });
+    if (demotedAtMs !== null) lostRoles.push({ resource, role: "promoted", atMs: demotedAtMs });
+    if (primaryNode !== undefined) lastPrimaries.push({ resource, node: primaryNode });
+  }
+  return { lostRoles, lastPrimaries };
 }
 
 function unreachableNodes(

@@ -9,14 +9,14 @@ import { withoutFailedLeaving, withoutLeaveRequest } from "../node-state/leave-r
 import { withoutPrivateAttributes } from "../node-state/private-attributes.ts";
 import { withTimeZoneInForce } from "./rule-times.ts";
 import { NO_LEDGER_FACTS, withFacts } from "./facts.ts";
-import { type DcView, type LedgerState, ledgerFacts } from "./ledger-facts.ts";
+import { type DcView, type LedgerState, ledgerFacts, roleFacts } from "./ledger-facts.ts";
 import { withPossibleCopies } from "./possible-copies.ts";
 import { withRechecks } from "./with-rechecks.ts";
 import { withStoppedNodes } from "../node-state/stopped-nodes.ts";
 import { withDeleted } from "./with-deleted.ts";
 import { withFormerOrders } from "./with-former-orders.ts";
 
-type InputState = LedgerState & Pick<Replica, "localMarks" | "notes">;
+type InputState = LedgerState & Pick<Replica, "localMarks">;
 
 export function schedulerInput(replica: InputState, dc: DcView | null = null): Cib {
   return withFormerOrders(withDeleted(editableInput(replica, dc), replica), replica);
@@ -32,7 +32,7 @@ export function editableInput(replica: InputState, dc: DcView | null = null): Ci
   const known = withoutFailedLeaving(withoutPrivateAttributes(lastKnownCib(replica)), replica);
   const judged = withPossibleCopies(withRechecks(known, replica.notes.rechecks), replica);
   const cib = withTimeZoneInForce(withStoppedNodes(judged, replica), replica.featureLevel);
-  return withFacts(cib, ledgerFacts(replica, dc));
+  return withFacts(cib, { ...ledgerFacts(replica, dc), ...roleFacts(replica) });
 }
 
 /** Returns the scheduler's input as it would be after the node's loss was committed. */

@@ -71,7 +71,8 @@ function doubtAfter(
     if (rc === OCF_EXIT.stopBlocked) {
       // A claim may lack the result that has caused the mark
       const blocks = meta[BLOCKS_META] as Blocking | undefined;
-      return earlier ?? (blocks === undefined ? null : { isUnexpected: true, blocks });
+      const isInDoubt = blocks !== undefined && blocks !== "beside-user";
+      return earlier ?? (isInDoubt ? { isUnexpected: true, blocks } : null);
     }
     const fences = rc !== OCF_EXIT.neverRun && (meta["on_fail"] ?? "fence") === "fence";
     return earlier === undefined ? null : { ...earlier, ...(fences && { isFatal: true }) };

@@ -3,7 +3,7 @@
  * 0.8.0 drops them. So replicas do not compare them, no command's outcome may depend on them, and
  * they need no feature level. Source: docs/internals/interlock.md.
  */
-import type { BootId, NodeName, ResourceId } from "@quorate/core";
+import type { BootId, NodeName, ResourceId, WallMs } from "@quorate/core";
 import type { Blocking, Operation } from "@quorate/executor";
 import type { FormerOrder } from "./former-orders.ts";
 
@@ -46,6 +46,25 @@ export interface LastDisk {
   readonly disk: string;
 }
 
+/** A holder that a recurring monitor has found not running. */
+export interface CrashedCopy {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  readonly role: "started" | "promoted";
+  /** The call id of that monitor. */
+  readonly callId: number;
+}
+
+/** See last-roles.ts. */
+export interface LastRoles {
+  /** When the primitive's last holder ended. Null while it has one. */
+  readonly stoppedAtMs: WallMs | null;
+  /** The same for the promoted role. Absent if it has never been promoted. */
+  readonly demotedAtMs?: WallMs | null;
+  /** The node of the last primary, until a plain copy starts on another one. */
+  readonly primaryNode?: NodeName;
+}
+
 export interface LedgerNotes {
   formerOrders: readonly FormerOrder[];
   readonly rechecks: Rechecks;
@@ -59,6 +78,10 @@ export interface LedgerNotes {
   readonly lastDisks: Map<ResourceId, readonly LastDisk[]>;
   /** See earlier-devices.ts. */
   readonly earlierDevices: Map<ResourceId, string>;
+  /** By resource and node. */
+  readonly crashed: Map<string, CrashedCopy>;
+  /** By primitive. */
+  readonly lastRoles: Map<ResourceId, LastRoles>;
 }
 
 type Entries<V> = readonly (readonly [string, V])[];
@@ -73,6 +96,8 @@ export interface StoredNotes {
   readonly proven: Entries<readonly string[]>;
   readonly lastDisks: Entries<readonly LastDisk[]>;
   readonly earlierDevices: Entries<string>;
+  readonly crashed: Entries<CrashedCopy>;
+  readonly lastRoles: Entries<LastRoles>;
 }
 
 export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
@@ -87,6 +112,8 @@ export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
     proven: new Map(stored.proven),
     lastDisks: new Map(stored.lastDisks),
     earlierDevices: new Map(stored.earlierDevices),
+    crashed: new Map(stored.crashed),
+    lastRoles: new Map(stored.lastRoles),
   };
 }
 
@@ -98,6 +125,8 @@ export function storedNotes({
   proven,
   lastDisks,
   earlierDevices,
+  crashed,
+  lastRoles,
 }: LedgerNotes): StoredNotes {
   return {
     formerOrders,
@@ -108,5 +137,7 @@ export function storedNotes({
     proven: [...proven],
     lastDisks: [...lastDisks],
     earlierDevices: [...earlierDevices],
+    crashed: [...crashed],
+    lastRoles: [...lastRoles],
   };
 }

@@ -3,11 +3,13 @@ import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { Command } from "./command.ts";
+import { noteCrash, pruneCrashes } from "./crashed-copies.ts";
 import { noteDoubt, pruneDoubts } from "./doubtful-copies.ts";
 import { pruneEarlierDevices } from "./earlier-devices.ts";
 import { formerOrdersAfter } from "./former-orders.ts";
 import { noteDefinition, pruneDefinitions } from "./holder-definitions.ts";
 import { noteDisk, pruneLastDisks } from "./last-disks.ts";
+import { dateLostRoles, noteDissolvedClones, noteRole, pruneLastRoles } from "./last-roles.ts";
 import { updateRechecks } from "./rechecks.ts";
 import type { Replica } from "./replica.ts";
 
@@ -28,19 +30,34 @@ export function updateNotes(replica: Replica, command: Command, before: Cib): vo
   replica.notes.formerOrders = formerOrdersAfter(replica, command, before);
   updateRechecks(replica, command, before);
   pruneEarlierDevices(replica, before);
-  if (command.kind === "results") noteResults(replica, command.node, command.results);
-  if (command.kind === "joined") noteResults(replica, command.node, command.history);
+  noteDissolvedClones(replica, before);
+  if (command.kind === "results") {
+    noteResults(replica, { node: command.node, isClaim: false }, command.results);
+    const ids = command.results.map(({ operation }) => operation.resource);
+    dateLostRoles(replica, ids, command.atMs);
+  }
+  if (command.kind === "joined")
+    noteResults(replica, { node: command.node, isClaim: true }, command.history);
   if (!PRUNING.has(command.kind)) return;
   pruneDoubts(replica);
   pruneDefinitions(replica);
   pruneLastDisks(replica);
+  pruneCrashes(replica);
+  if ("atMs" in command) pruneLastRoles(replica, command.atMs);
 }
 
-function noteResults(replica: Replica, node: NodeName, results: readonly OperationResult[]): void {
+function noteResults(
+  replica: Replica,
+  source: { readonly node: NodeName; readonly isClaim: boolean },
+  results: readonly OperationResult[],
+): void {
+  const { node } = source;
   for (const result of results.toSorted((a, b) => a.callId - b.callId)) {
     if (result.status === "cancelled" || result.operation.agent.class === "stonith") continue;
     noteDoubt(replica, node, result);
     noteDefinition(replica, node, result);
     noteDisk(replica, node, result);
+    noteCrash(replica, source, result);
+    noteRole(replica, node, result);
   }
 }

@@ -16,14 +16,17 @@ export interface Amendment {
   /**
    * After a `stop` or `demote`, the copy regains its role if it can. With `pin` it stays as it is.
    * With `ban` it may not run on the node, and with `ban-promotion` no instance of its clone is
-   * promoted there.
+   * promoted there. `prefer` outweighs stickiness and the usual scores, but not INFINITY.
    */
-  readonly kind: "stop" | "demote" | "pin" | "ban" | "ban-promotion";
-  /** The id that the copy's actions have. A ban may also name any configured resource. */
+  readonly kind: "stop" | "demote" | "pin" | "ban" | "ban-promotion" | "prefer";
+  /** The id that the copy's actions have. A ban or preference may name any configured resource. */
   readonly resource: ResourceId;
   readonly node: NodeName;
   readonly reason: string;
 }
+
+/** The preferences of several members of a group must not add up to INFINITY. */
+const PREFERENCE = 50_000;
 
 /** Call after the histories have been read. */
 export function applyAmendments(cluster: Cluster, amendments: readonly Amendment[]): void {
@@ -38,6 +41,7 @@ export function applyAmendments(cluster: Cluster, amendments: readonly Amendment
   for (const amendment of amendments.toSorted((a, b) => rank(a) - rank(b)))
     for (const resource of named(amendment)) {
       const { kind, reason } = amendment;
+      if (kind === "prefer") continue;
       if (kind === "ban" || kind === "ban-promotion") {
         const node = cluster.nodes.find(({ name }) => name === amendment.node);
         if (node === undefined) continue;
@@ -52,6 +56,22 @@ export function applyAmendments(cluster: Cluster, amendments: readonly Amendment
       if (kind === "pin") pinned.set(resource, [...(pinned.get(resource) ?? []), node]);
     }
   for (const [resource, nodes] of pinned) stopOtherCopies(cluster, resource, nodes);
+}
+
+/** Call after the constraints have been applied: a preference admits no resource to a node. */
+export function applyPreferences(cluster: Cluster, amendments: readonly Amendment[]): void {
+  for (const { kind, resource: id, node: name, reason: text } of amendments) {
+    if (kind !== "prefer") continue;
+    const resource = cluster.byId.get(id);
+    const node = cluster.nodes.find((one) => one.name === name);
+    if (resource === undefined || node === undefined || !resource.scores.has(node.index)) continue;
+    addNodeScore(cluster, resource, node.index, {
+      source: "plan",
+      id: "",
+      score: PREFERENCE,
+      text,
+    });
+  }
 }
 
 /**

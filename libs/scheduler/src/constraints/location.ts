@@ -191,10 +191,20 @@ function addRuleLocation(
   const role = roleText === undefined ? given : readRoleFilter(roleText);
   if (role === null) return;
   noteExclusive(resource, discovery);
+  const assumed = new Map(
+    cluster.assumed.flatMap(({ constraint, name, value }) =>
+      constraint === id ? [[name, value]] : [],
+    ),
+  );
   const scores: { node: Node; score: number }[] = [];
   for (const node of cluster.nodes) {
-    if (!rulePasses(rule, locationContext(cluster, node, resource, submatches))) continue;
-    const score = ruleScore(rule, attributesFor(resource, node), submatches);
+    const context = locationContext(cluster, node, resource, submatches);
+    const own = attributesFor(resource, node);
+    const attribute = (name: string): string | undefined =>
+      assumed.get(name) ?? node.attributes.get(name);
+    if (!rulePasses(rule, assumed.size === 0 ? context : { ...context, attribute })) continue;
+    const values = assumed.size === 0 ? own : new Map([...own, ...assumed]);
+    const score = ruleScore(rule, values, submatches);
     if (score !== null) scores.push({ node, score });
   }
   if (scores.length > 0)

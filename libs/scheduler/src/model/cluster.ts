@@ -27,6 +27,13 @@ export interface LocationConstraint {
   readonly text: string;
 }
 
+/** The rules of one location constraint read this value of a node attribute on every node. */
+export interface AssumedAttribute {
+  readonly constraint: string;
+  readonly name: string;
+  readonly value: string;
+}
+
 export interface ShutdownLock {
   readonly node: Node;
   /** When the node's shutdown was requested, in seconds since the epoch. */
@@ -64,6 +71,7 @@ export interface Cluster {
   readonly actions: ActionTable;
   readonly stored: StoredOrdering[];
   readonly locations: LocationConstraint[];
+  readonly assumed: AssumedAttribute[];
   /**
    * Clones that must not be promoted because a ticket is missing (see
    * libs/scheduler/rules/2-assignment.md E17).

@@ -3,9 +3,8 @@
  * Without them a file system could be mounted without its disk, a database could start without its
  * file system, or a stale replica could be promoted. Pure.
  */
-import { type Cib, type XmlElement, attribute, child, parseScore } from "@quorate/cib";
+import { type Cib, type XmlElement, attribute, child, orderKind, parseScore } from "@quorate/cib";
 import { withoutConstraint } from "./cib-edits.ts";
-import { isMandatory } from "./dependencies.ts";
 
 const INFINITY = 1_000_000;
 
@@ -31,7 +30,7 @@ export function afterDrbdResync(cib: Cib): Cib {
 export function protectsData(constraint: XmlElement): boolean {
   switch (constraint.name) {
     case "rsc_order":
-      return isMandatory(constraint);
+      return orderKind(constraint) === "Mandatory";
     case "rsc_colocation":
       return parseScore(attribute(constraint, "score") ?? "INFINITY") >= INFINITY;
     case "rsc_ticket":

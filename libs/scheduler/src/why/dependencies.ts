@@ -2,7 +2,15 @@
  * Finds a resource's dependencies: earlier members of its group, and resources that mandatory
  * constraints require to run before or with it. Pure.
  */
-import { type Cib, type XmlElement, attribute, child, parseScore, parseWord } from "@quorate/cib";
+import {
+  type Cib,
+  type DependencySide,
+  INFINITY_SCORE,
+  type XmlElement,
+  colocationsIn,
+  dependenciesOf,
+  ordersIn,
+} from "@quorate/cib";
 import { type Relations, relationsOf } from "./related-resources.ts";
 
 export interface Need {
@@ -21,7 +29,6 @@ interface Named {
  * and each lookup scans the whole CIB.
  */
 const NEEDS_MAX = 20;
-const INFINITY = 1_000_000;
 
 /** Returns the direct and indirect dependencies of a resource, nearest first. */
 export function needsOf(cib: Cib, relations: Relations): Need[] {
@@ -53,66 +60,19 @@ function directNeeds(cib: Cib, { id, chain, primitives, constraints }: Relations
     ...before.toReversed().map((one) => ({ id: one, promoted: false })),
     ...constraints
       .filter(({ distance }) => distance === 0)
-      .flatMap(({ element }) =>
-        child(element, "resource_set") === null
-          ? namedByPair(element, own)
-          : namedBySets(element, own),
-      ),
+      .flatMap(({ element }) => namedBy(element, own)),
   ];
 }
 
-function namedByPair(element: XmlElement, own: ReadonlySet<string>): Named[] {
-  const {
-    rsc = "",
-    "with-rsc": primary,
-    "with-rsc-role": role,
-    score = "INFINITY",
-    first,
-    then = "",
-    "first-action": task,
-  } = element.attributes;
-  if (element.name === "rsc_colocation")
-    return primary !== undefined && own.has(rsc) && parseScore(score) >= INFINITY
-      ? [{ id: primary, promoted: isPromoted(role) }]
-      : [];
-  return element.name === "rsc_order" &&
-    first !== undefined &&
-    own.has(then) &&
-    isMandatory(element)
-    ? [{ id: first, promoted: task === "promote" }]
-    : [];
-}
-
-/**
- * Returns the dependencies from resource sets: all earlier members of an order constraint, or all
- * other members of a colocation.
- */
-function namedBySets(element: XmlElement, own: ReadonlySet<string>): Named[] {
-  const named = element.children.flatMap((set) =>
-    set.children.flatMap((reference) => attribute(reference, "id") ?? []),
+function namedBy(constraint: XmlElement, own: ReadonlySet<string>): Named[] {
+  const isOwn = ({ names }: DependencySide): boolean => names.some((name) => own.has(name));
+  const ordered = dependenciesOf(ordersIn(constraint))
+    .filter(({ users, ordersStarts }) => ordersStarts && isOwn(users))
+    .map(({ providers }) => providers);
+  const colocated = colocationsIn(constraint)
+    .filter(({ score, dependents }) => score >= INFINITY_SCORE && isOwn(dependents))
+    .map(({ primaries }) => primaries);
+  return [...ordered, ...colocated].flatMap(({ names, role }) =>
+    names.map((id) => ({ id, promoted: role === "promoted" })),
   );
-  if (element.name === "rsc_order" && isMandatory(element))
-    return named
-      .slice(
-        0,
-        Math.max(
-          0,
-          named.findIndex((id) => own.has(id)),
-        ),
-      )
-      .map((id) => ({ id, promoted: false }));
-  const together =
-    element.name === "rsc_colocation" &&
-    parseScore(attribute(element, "score") ?? "INFINITY") >= INFINITY;
-  return together ? named.filter((id) => !own.has(id)).map((id) => ({ id, promoted: false })) : [];
-}
-
-export function isMandatory({ attributes: { kind, score } }: XmlElement): boolean {
-  return kind === undefined
-    ? score === undefined || parseScore(score) > 0
-    : parseWord(kind, ["Mandatory"]) !== null;
-}
-
-function isPromoted(role: string | undefined): boolean {
-  return parseWord(role, ["Promoted", "Master"]) !== null;
 }

@@ -103,7 +103,7 @@ function findDate(context: ChangeContext): FoundChange[] {
           alsoMoves: otherMoves(decision, context),
         },
       ];
-    atMs = schedule(context.cib, atMs).graph.recheckAtMs;
+    atMs = (context.plan ?? schedule)(context.cib, atMs, "all").graph.recheckAtMs;
   }
   return [];
 }

@@ -21,7 +21,8 @@ export type ManualWorkMutation =
   | "removal-unchecked"
   | "stopped-node-fenced"
   | "typo-fences"
-  | "untying-forgotten";
+  | "untying-forgotten"
+  | "crash-forgotten";
 
 interface ManualWorkFault {
   readonly fault: string;
@@ -83,6 +84,10 @@ export const MANUAL_WORK_FAULTS: Readonly<Record<ManualWorkMutation, ManualWorkF
     patch: () => withoutBlocking("rejection"),
   },
   "untying-forgotten": { ...OF_SITES, fault: "the stops that an untying causes have no order" },
+  "crash-forgotten": {
+    ...OF_SITES,
+    fault: "any user in maintenance holds the recovery from a crash",
+  },
 };
 
 /** Call before a replica applies a command. */
@@ -91,6 +96,7 @@ export function spoilNotes({ notes }: Replica, world: Mutated): void {
     for (const map of [notes.rechecks.primitives, notes.rechecks.nodes]) map.set = () => map;
   // The marks of stops look up single copies, and so still work
   if (world.mutated("possible-copy-wins")) notes.doubtful.values = () => new Map().values();
+  if (world.mutated("crash-forgotten")) notes.crashed.set = () => notes.crashed;
   if (world.mutated("untying-forgotten"))
     Object.defineProperty(notes, "formerOrders", { get: () => [], set() {} });
 }

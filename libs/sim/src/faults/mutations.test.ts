@@ -304,6 +304,11 @@ const FOUND = [
   { mutation: "stopped-node-fenced", seed: 37, want: /^site: a healthy node is switched off/ },
   { mutation: "typo-fences", seed: 67, want: /^site: a healthy node .* after the rejected stop/ },
   { mutation: "untying-forgotten", seed: 53, want: /^site: under a former user/ },
+  {
+    mutation: "crash-forgotten",
+    ...stored("crash-under-ordered-user"),
+    want: /^health: .* but nothing holds it on/,
+  },
 ] as const;
 
 /** Reads a seed and its site, for a bug that few drawn sites expose. */

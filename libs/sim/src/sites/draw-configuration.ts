@@ -1,6 +1,6 @@
 /**
- * Draws the resources and constraints of a site. A resource depends only on earlier ones, so the
- * constraints have no cycle. Settings that allow two copies by design are left out.
+ * Draws the resources and constraints of a site. A resource depends only on earlier ones, so only a
+ * ping rule can close a cycle. Settings that allow two copies by design are left out.
  */
 import type { Dice } from "./dice.ts";
 import {
@@ -51,12 +51,12 @@ export function drawConfiguration(
   const constraints = resources.flatMap((resource, at) => {
     const isTied = at > (hasSet ? 2 : 0) && dice.percent(80);
     const primary = isTied ? dice.oneOf(resources.slice(0, at)) : null;
-    // A ping that the set makes a dependent must place nothing: see `isPing`
-    const isCircular = hasSet && primary !== null && primary !== resources[0] && isPing(primary.id);
-    const ties = primary === null || isCircular ? [] : drawTies(dice, primary, resource);
-
+    const closesCircle = primary !== null && isPing(resource.id) && !isPing(primary.id);
     return [
-      ...(isPing(resource.id) ? [] : ties),
+      ...(primary === null ? [] : drawTies(dice, primary, resource)),
+      ...(closesCircle && dice.percent(50)
+        ? [pingRule(`circle-${resource.id}`, primary, resource)]
+        : []),
       ...(dice.percent(35) ? [drawLocation(dice, resource, shape)] : []),
     ];
   });
@@ -111,7 +111,7 @@ function drawResource(dice: Dice, number: number, { kind, nodes }: Shape): SiteR
     case "cloned-group":
       return clone(group());
     case "ping":
-      return clone(primitive("ping", "Ping"));
+      return clone({ ...primitive("ping", "Ping"), parameters: { name: `ping${number}` } });
     default:
       return primitive("app", "Service");
   }
@@ -130,8 +130,7 @@ function drawOnFail(dice: Dice, agent: AgentType): Pairs {
 function drawTies(dice: Dice, primary: SiteResource, dependent: SiteResource): readonly string[] {
   const [inner] = primitivesOf([primary]);
   const { id } = dependent;
-  if (inner?.agent === "Ping")
-    return [ruleXml(`reach-${id}`, id, "-INFINITY", `'${inner.id}' operation='not_defined'`)];
+  if (inner?.agent === "Ping") return [pingRule(`reach-${id}`, dependent, primary)];
   const followsRole = inner?.agent === "Database" && dice.percent(isClone(dependent) ? 30 : 80);
   const leadsRole =
     dependent.meta?.["promotable"] === "true" && dice.percent(isClone(primary) ? 30 : 80);
@@ -169,6 +168,11 @@ function drawLocation(dice: Dice, { id }: SiteResource, { nodes }: Shape): strin
     return `<rsc_location id='place-${id}' rsc='${id}' node='${node}' score='${score}'/>`;
   const tests = [`'#uname' operation='eq' value='${node}'`, `'rack' operation='eq' value='a'`];
   return ruleXml(`place-${id}`, id, score, dice.oneOf(tests));
+}
+
+function pingRule(id: string, placed: SiteResource, ping: SiteResource): string {
+  const name = primitivesOf([ping])[0]!.id;
+  return ruleXml(id, placed.id, "-INFINITY", `'${name}' operation='not_defined'`);
 }
 
 function ruleXml(id: string, resource: string, score: string, test: string): string {

@@ -26,6 +26,8 @@ const REJECTIONS = ["2", "5", "6"];
 const FAILURES = ["1", "1", "1", "1", "4", "6", "hang"];
 /** Long enough for the stops of a node, or for the reaction to an edit. */
 const SETTLE_MS = 3_000;
+/** Longer than a monitor interval and the bound of the judge of outages. */
+const LONG_MS = 16_000;
 
 const EPISODES = [
   { draw: typo, weight: 2, isOnMachines: false },
@@ -82,6 +84,32 @@ export function drawHarmlessEpisode(
     (xml) => !xml.includes(`'${id}'`) || (keepsOrders && xml.startsWith("<rsc_order")),
   );
   return { site: { ...site, constraints }, episode: [...episode, SETTLE_MS, "repair"] };
+}
+
+/** Returns a failure beside a resource that stays in maintenance for longer than its recovery takes. */
+export function drawLongMaintenance(dice: Dice, site: Configured): Episode {
+  const at = 1 + dice.below(site.resources.length - 1);
+  const user = targetOf(dice, site.resources[at]!);
+  // A resource depends only on earlier ones
+  const earlier = site.resources.slice(0, at);
+  const ordered = earlier.filter(({ id }) =>
+    site.constraints.some((xml) => xml.includes(`first='${id}' then='${user.id}'`)),
+  );
+  const { primitive, home } = targetOf(dice, dice.oneOf(ordered.length > 0 ? ordered : earlier));
+  const node = dice.oneOf([home, home, user.home]);
+  const failure = dice.oneOf([
+    [`crash ${primitive} ${node}`],
+    [`crash ${primitive} ${node}`],
+    [`spoil ${primitive} ${dice.oneOf(["stop", "demote"])} 1`, `crash ${primitive} ${node}`],
+    [`break ${primitive} monitor 1 ${node}`],
+  ]);
+  const other = targetOf(dice, dice.oneOf(site.resources));
+  const sequel = dice.oneOf([
+    [],
+    [`crash ${other.primitive} ${other.home}`],
+    [`unplug ${other.home} 25000`],
+  ]);
+  return within(dice.oneOf(waysOf(user, true)), [...failure, 5_000, ...sequel, LONG_MS]);
 }
 
 interface Setting {

@@ -7,6 +7,7 @@ import {
   type Episode,
   drawEpisode,
   drawHarmlessEpisode,
+  drawLongMaintenance,
 } from "./draw-episodes.ts";
 import {
   type Site,
@@ -68,7 +69,11 @@ export function drawSite(seed: number, shape: SiteShape): Site {
     return { ...harmless.site, script: timed(dice, harmless.episode, 0) };
   }
   const hasLedger = (site.featureLevel ?? FEATURE_LEVEL) >= INTERLOCK_LEVEL;
-  if (kind === "harmless" || !hasLedger || dice.percent(25)) return site;
+  if (kind === "harmless" || !hasLedger) return site;
+  if (dice.percent(25)) {
+    if (kind === "faults" || dice.percent(35)) return site;
+    return { ...site, script: timed(dice, drawLongMaintenance(dice, site), 2 * STARTED_MS) };
+  }
   const episodes = Array.from({ length: dice.oneOf([1, 1, 2]) }, () =>
     timed(dice, drawEpisode(dice, site, onlyResources), STARTED_MS + dice.below(8_000)),
   );

@@ -1,12 +1,13 @@
 /** Shows the simulated cluster to the judge of outages every second. Changes and draws nothing. */
 import { CLUSTER_STOP_DOCUMENT, configurationOf } from "@quorate/cib";
-import { compareEvents } from "@quorate/core";
+import { MANUAL_WORK_LEVEL, compareEvents } from "@quorate/core";
 import { verdictOf } from "@quorate/health";
 import { type Replica, transientAttribute } from "@quorate/replica";
 import { conditionsOn } from "../checks/conditions.ts";
 import { Violation } from "../checks/violation.ts";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
+import { bareNodes } from "./bare-placements.ts";
 import type { Reports } from "./judge/judge-health.ts";
 import { OutageJudge } from "./judge/outage-judge.ts";
 import { type Requests, readRequests } from "./judge/requests.ts";
@@ -77,6 +78,13 @@ export function watchOutages(world: World, { site, judge, replica: newest }: Wat
         (requests.hasShutdownLock && stopped.length > 0),
       changedAtMs,
       disturbedAtMs,
+      bindingRules: () => judge.bindingRules,
+      bareNodes: (service) => {
+        // The judge of disks checks the third rule. Below level 9, any user holds a crashed copy
+        const excused = replica.featureLevel < MANUAL_WORK_LEVEL ? ["disk", "users"] : ["disk"];
+        const isExcused = dc?.engine?.refusals.some(({ rule }) => excused.includes(rule));
+        return isExcused === true ? [] : bareNodes(service, replica, world.time().wallMs);
+      },
       reports: () => (reports ??= reportsOf(world, site, replica)),
     });
     if (objection !== null) throw new Violation(`health: ${objection}`);

@@ -5,7 +5,6 @@ import { type Intent, constraintIntent, metaIntent } from "@quorate/operations";
 import { nextRebalanceStep, schedulerInput } from "@quorate/policy-engine";
 import { RENAMED, primitiveOf } from "./judge/call.ts";
 import { PROVIDER } from "./site-cib.ts";
-import { isPing } from "./site.ts";
 import type { Step, Terminal } from "./step.ts";
 
 const STYLES = ["native", "pcs"];
@@ -239,7 +238,7 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
         ["first", first],
         ["then", second],
       ]);
-      if (!isPing(second)) at.change({ kind: "add-constraint", type: "order", attributes });
+      at.change({ kind: "add-constraint", type: "order", attributes });
     },
   },
   colocate: {
@@ -248,7 +247,7 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
     perform(at, primary, rsc) {
       // The id is taken if the resource has a colocation, which this one might contradict
       const attributes = { id: `with-${rsc}`, rsc, "with-rsc": primary, score: "INFINITY" };
-      if (!isPing(rsc)) at.change(constraintIntent("colocation", attributes));
+      at.change(constraintIntent("colocation", attributes));
     },
   },
   untie: {

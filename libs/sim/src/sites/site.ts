@@ -77,7 +77,6 @@ export function slowestMs(resources: readonly SiteResource[]): number {
   return Math.max(QUICK_MS, ...primitivesOf(resources).map(({ workMs = 0 }) => workMs));
 }
 
-/** A ping must depend on nothing. Its attribute places others, so the site could oscillate. */
 export function isPing(id: string): boolean {
   return id.startsWith("ping");
 }

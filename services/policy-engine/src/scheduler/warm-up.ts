@@ -5,7 +5,7 @@
  * scheduler-client.ts limits the number of runs.
  */
 import { type Cib, attribute, updateStatus, withAttributes } from "@quorate/cib";
-import { schedule } from "@quorate/scheduler";
+import { planTransition } from "@quorate/policy-engine";
 
 const BUDGET_MS = 2_000;
 
@@ -22,7 +22,7 @@ export function createWarmUp(nowMs: () => number): WarmUp {
       if (spentMs >= BUDGET_MS) return;
       const startedMs = nowMs();
       try {
-        schedule(withLostNode(cib, runs), wallMs, "acted");
+        planTransition(withLostNode(cib, runs), wallMs, "acted");
       } catch {
         // Ignore errors in a warm-up run, because a real scheduler run would report the same error.
       }

@@ -4,11 +4,23 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
-import { grantedDisk, isProbe } from "@quorate/executor";
+import { BLOCKS_META, grantedDisk, isProbe } from "@quorate/executor";
 import { Interlock, type PossibleCopy, type Refusal, type Step, gainOf } from "@quorate/interlock";
-import { type Replica, configuredId, holdersOf, isLost, needsGrant } from "@quorate/replica";
+import {
+  type Replica,
+  configuredId,
+  hasCrashed,
+  holdersOf,
+  isLost,
+  needsGrant,
+} from "@quorate/replica";
 import type { Action, Graph } from "@quorate/transition";
-import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
+import {
+  type OperationAction,
+  fencesOnFailure,
+  isLowering,
+  isOperation,
+} from "../../io/action-to-operation.ts";
 import { diskRuleOf, mountsOf } from "../../resource-state/held-mounts.ts";
 import { isAtSystemShutdown } from "../../node-state/leave-request.ts";
 import type { Grants } from "./grants.ts";
@@ -50,6 +62,11 @@ export class ActionGate {
       copiesOf: (primitive) => [...grants.copiesOf(primitive), ...this.#unprobed(primitive)],
       ending: () => inProgress().filter(isLowering),
       isLost: (node) => isLost(replica, node),
+      recoversCrash: (step) =>
+        hasCrashed(replica, step) &&
+        (step.task === "demote"
+          ? !fencesOnFailure(step)
+          : step.meta?.[BLOCKS_META] === "beside-user"),
     });
   }
 

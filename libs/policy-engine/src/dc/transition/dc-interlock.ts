@@ -7,12 +7,14 @@ import { type Cib, type XmlElement, configurationOf } from "@quorate/cib";
 import { type NodeName, type Time, assert, type WallMs } from "@quorate/core";
 import { type Operation, type OperationResult, isDiskRequest } from "@quorate/executor";
 import type { PossibleCopy, Refusal } from "@quorate/interlock";
+import { OCF_EXIT } from "@quorate/ocf";
 import {
   type Command,
   type Grant,
   type Holder,
   type Replica,
   grantFor,
+  hasCrashed,
   isActive,
   isArrival,
   lastOperationOf,
@@ -206,8 +208,18 @@ export class DcInterlock {
     return !isActive(history) || lastOperationOf(history)?.attributes["operation"] === "migrate_to";
   }
 
+  /** A probe would only repeat the monitor's answer, and cannot show what the stop has left. */
+  #isBlockedAfterCrash(place: Pick<Holder, "resource" | "node">): boolean {
+    if (!hasCrashed(this.#replica, place)) return false;
+    const history = resourceHistory(this.#replica.cib, place.node, place.resource);
+    const last = history === null ? undefined : lastOperationOf(history)?.attributes;
+    return last?.["operation"] === "stop" && Number(last["rc-code"]) === OCF_EXIT.stopBlocked;
+  }
+
   #dispute(holders: readonly Pick<Holder, "resource" | "node">[]): string | null {
-    const [first] = holders.filter((one) => this.#probes.dispute(one));
+    const [first] = holders
+      .filter((one) => !this.#isBlockedAfterCrash(one))
+      .filter((one) => this.#probes.dispute(one));
     return first === undefined ? null : `${first.resource} may still run on ${first.node}`;
   }
 }

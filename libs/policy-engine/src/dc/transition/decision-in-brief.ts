@@ -35,6 +35,7 @@ export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
     refusals,
     held,
     postponed,
+    ...(decision.needsFollowUp === true && { needsFollowUp: true }),
     ...(unmanaged.length > 0 && { state: { resources: unmanaged } }),
   };
 }

@@ -50,7 +50,7 @@ export function withMarksApplied(result: OperationResult, isPromoted: boolean): 
   if (!isFailure(result)) return result;
   if (operation.task === "stop") {
     const blocks = operation.meta[BLOCKS_META];
-    const isBlocked = blocks === "always" || (blocks === "rejection" && isRejection(rc));
+    const isBlocked = blocks === "rejection" ? isRejection(rc) : blocks !== undefined;
     return isBlocked && rc !== OCF_EXIT.neverRun ? recoded(result, OCF_EXIT.stopBlocked) : result;
   }
   if (!isRecheck(operation) || rc === OCF_EXIT.promotedFailed) return result;

@@ -116,6 +116,7 @@ export class TransitionController {
   #transition = 0;
   /** The top-level resources whose actions in the last decision were held back. */
   #held: Reconciled["held"] = new Set();
+  #needsFollowUp = false;
   /** Why the last transition that ran to its end has failed. Null if it succeeded. */
   #lastFailure: string | null = null;
 
@@ -310,6 +311,7 @@ export class TransitionController {
       },
     });
     this.#run = run;
+    this.#needsFollowUp = decision.needsFollowUp === true;
     this.#interlock.guard(run, () => this.#leftover);
     run.begin(time);
     for (const [id, one] of plan.adopted) if (ended.includes(one)) run.actionSucceeded(id, time);
@@ -355,6 +357,8 @@ export class TransitionController {
     const cleared = clearedHistory(run.graph, { planned: this.#planned, current: replica.cib });
     const why = cleared ?? unmonitoredPromotion(run.graph);
     if (why !== null) ports.want(why);
+    else if (this.#needsFollowUp && outcome === "complete")
+      ports.want("a node with unmanaged resources was fenced");
   }
 
   /**

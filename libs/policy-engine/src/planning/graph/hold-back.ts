@@ -25,6 +25,8 @@ export interface Hold {
   readonly resources?: readonly ResourceId[];
   /** These actions go ahead with all that they need, even if that leaves a service stopped. */
   readonly goals?: readonly Action[];
+  /** True if it may last for long. A stop that it strands then holds no tied resource. */
+  readonly isLasting?: true;
 }
 
 export interface HoldOptions {
@@ -56,10 +58,14 @@ export function holdBack(graph: Graph, holds: readonly Hold[], options: HoldOpti
     return followers === "wait" ? withOptionalFollowers(planned, tied, resources) : tied;
   };
   const named = expand(names);
+  const sparesTied = holds.every(
+    (one) => one.isLasting ?? (one.actions?.length ?? 0) + (one.resources?.length ?? 0) === 0,
+  );
   const affected: ResourceId[] = [];
   // Each repetition holds at least one more resource
   for (;;) {
-    const held = new Set([...named, ...expand(affected)]);
+    const others = sparesTied ? affected.map((id) => topOf(resources, id)) : expand(affected);
+    const held = new Set([...named, ...others]);
     const ofHeld = planned.actions.filter(({ id, resource }) => {
       const top = resource === null ? null : topOf(resources, resource);
       return top !== null && (named.has(top) || (held.has(top) && !needed.has(id)));

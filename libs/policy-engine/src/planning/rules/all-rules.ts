@@ -1,13 +1,16 @@
 /** The planner's rules. docs/architecture.md shows the same lists, and a test keeps them equal. */
-import type { Amendment } from "@quorate/scheduler";
+import { pinsWithoutProvider } from "./absent-providers.ts";
 import { completeClones } from "./clone-completion.ts";
 import { holdDepartures } from "./departures.ts";
 import { pinsBesideDoubts, reportDoubts } from "./doubtful-copies.ts";
 import { bansOfFailingStarts } from "./failing-starts.ts";
 import { forcedRestarts } from "./forced-restarts.ts";
-import { pinsUnderUsers, stopsOfUsers } from "./local-users.ts";
+import { preferFormerPrimaries } from "./former-primaries.ts";
+import { markStopsBesideUsers, pinsUnderUsers, stopsOfUsers } from "./local-users.ts";
+import { suspendPingCycles } from "./ping-cycles.ts";
 import { markRechecks } from "./recheck-marks.ts";
-import type { GraphRule, PlacementRule, Snapshot } from "./rule.ts";
+import type { FactRule, GraphRule, PlacementRule } from "./rule.ts";
+import { gatherPartners } from "./scattered-partners.ts";
 import { pinsOfStranded } from "./spared-services.ts";
 import {
   bansBesideUnconfirmed,
@@ -20,10 +23,12 @@ import { bansBesideFailed } from "./unserved-users.ts";
 import { holdSuccessors } from "./waiting-successors.ts";
 
 /** These need only the facts, and apply from the scheduler's first run on. */
-export const FACT_RULES: readonly ((snapshot: Snapshot) => readonly Amendment[])[] = [
+export const FACT_RULES: readonly FactRule[] = [
   bansFromUnresponsive,
   bansBesideUnconfirmed,
   bansOfFailingStarts,
+  preferFormerPrimaries,
+  suspendPingCycles,
 ];
 
 /** After each run, the first rule that has a new restriction causes another run. */
@@ -32,16 +37,19 @@ export const PLACEMENT_RULES: readonly PlacementRule[] = [
   pinsBesideDoubts,
   bansBesideUnseen,
   bansBesideFailed,
+  pinsWithoutProvider,
   forcedRestarts,
   pinsUnderUsers,
   stopsOfUsers,
   pinsOfStranded,
+  gatherPartners,
 ];
 
 /** These all judge the same graph, so their order does not matter. */
 export const GRAPH_RULES: readonly GraphRule[] = [
   completeClones,
   markRechecks,
+  markStopsBesideUsers,
   reportDoubts,
   holdDepartures,
   holdSuccessors,

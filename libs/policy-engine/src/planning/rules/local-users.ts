@@ -1,10 +1,16 @@
 /**
  * Makes the plan obey rule 2 of the interlock: nothing stops under a user on the same node. A managed
- * user is stopped first. A resource under any other user is pinned.
+ * user is stopped first. A resource under any other user is pinned, unless it has crashed and the
+ * user is only ordered after it.
  */
-import { placeKey } from "../../snapshot/facts.ts";
+import { BLOCKS_META } from "@quorate/executor";
+import { areTied, usesOf } from "@quorate/interlock";
+import { configuredId } from "@quorate/replica";
+import type { Graph } from "@quorate/transition";
+import { fencesOnFailure, isOperation } from "../../io/action-to-operation.ts";
+import { type Facts, type Place, placeKey } from "../../snapshot/facts.ts";
 import type { Conflict } from "../graph/user-orderings.ts";
-import type { Draft, Restriction } from "./rule.ts";
+import type { Draft, Restriction, Ruling } from "./rule.ts";
 
 export function pinsUnderUsers(draft: Draft): readonly Restriction[] {
   const { conflicts, upcoming } = draft.ordered;
@@ -12,7 +18,7 @@ export function pinsUnderUsers(draft: Draft): readonly Restriction[] {
   const lasting = [
     ...conflicts.filter((one) => !canStop(one, draft)),
     ...upcoming.filter((one) => stays(one, draft)),
-  ];
+  ].filter((one) => !isPassed(one, draft));
   const refused = new Set(draft.restrictions.flatMap(({ refusal }) => refusal ?? []).map(placeKey));
   const byStep = Map.groupBy(lasting, ({ step }) => step);
   const byCopy = new Map([...byStep].map((entry) => [placeKey(entry[0]), entry]));
@@ -28,6 +34,52 @@ export function pinsUnderUsers(draft: Draft): readonly Restriction[] {
 
 export function stopsOfUsers(draft: Draft): readonly Restriction[] {
   return draft.ordered.conflicts.filter((one) => canStop(one, draft)).map(stopOf);
+}
+
+/** The user may make such a stop fail, and a fencing would end that user too. */
+export function markStopsBesideUsers({ actions }: Graph, draft: Draft): Ruling {
+  const passing = draft.ordered.conflicts.filter((one) => isPassed(one, draft));
+  const stops = actions.filter(isOperation).filter(({ task }) => task === "stop");
+  const demoted = draft.facts.crashed.filter((one) => hasUserOfPromotion(one, stops, draft));
+  const copies = new Set([...passing.map(({ step }) => step), ...demoted].map(placeKey));
+  const marks = stops
+    .filter((one) => copies.has(placeKey(one)))
+    .map(({ id }) => ({ action: id, meta: { [BLOCKS_META]: "beside-user" } }));
+  return { marks };
+}
+
+/** Once an earlier transition has demoted a crashed primary, its stop no longer has a conflict. */
+function hasUserOfPromotion(
+  { resource, node, role }: Facts["crashed"][number],
+  stops: readonly Place[],
+  { configuration, decision }: Draft,
+): boolean {
+  if (role !== "promoted") return false;
+  const stopping = stops
+    .filter((one) => one.node === node)
+    .map((one) => configuredId(one.resource));
+  const uses = usesOf(configuration, configuredId(resource)).filter(
+    (use) => use.role === "promoted" && use.alternatives.length === 0,
+  );
+  return decision.state.resources
+    .filter(({ configId, runningOn }) => runningOn.includes(node) && !stopping.includes(configId))
+    .some((one) =>
+      uses.some(
+        ({ users, userRole }) =>
+          users.includes(one.configId) && (userRole === "started" || one.role === "Promoted"),
+      ),
+    );
+}
+
+/** True if the step recovers a crashed copy, and need not wait for the user. */
+function isPassed({ step, user }: Conflict, { facts, configuration, decision }: Draft): boolean {
+  if (!facts.crashed.some((one) => placeKey(one) === placeKey(step))) return false;
+  if (step.task === "demote" && fencesOnFailure(step)) return false;
+  const provider = configuredId(step.resource);
+  const hasFailed = decision.state.resources.some(
+    (one) => one.failed && one.configId === provider && one.runningOn.includes(step.node),
+  );
+  return hasFailed && !areTied(configuration, provider, configuredId(user.resource));
 }
 
 function stays({ user, isManaged }: Conflict, { isPinned }: Draft): boolean {

@@ -2,7 +2,7 @@
 import type { Cib, XmlElement } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { Refusal } from "@quorate/interlock";
-import type { Amendment, Decision } from "@quorate/scheduler";
+import type { Amendment, AssumedAttribute, Decision } from "@quorate/scheduler";
 import type { ActionId, Edge, Graph } from "@quorate/transition";
 import type { Indexed } from "../../resource-state/constrained-resources.ts";
 import type { Facts, Place } from "../../snapshot/facts.ts";
@@ -16,12 +16,18 @@ export interface Snapshot {
   readonly facts: Facts;
 }
 
+export type FactRule = (snapshot: Snapshot) => readonly (Amendment | AssumedAttribute)[];
+
 /** An amendment of the scheduler's input that a rule demands. */
 export interface Restriction extends Amendment {
   /** For a pin: the action that it keeps the cluster from taking. */
   readonly refusal?: Refusal;
+  /** For a ban: the failed copy that causes it. */
+  readonly provider?: Pick<Refusal, "holders" | "detail">;
   /** True if it rests on a move that a later pin may prevent. It then ends with that pin. */
   readonly isProvisional?: true;
+  /** The reason of the restrictions that have not had their effect, and that end with this one. */
+  readonly supersedes?: string;
 }
 
 /** One run of the scheduler. */

@@ -1,4 +1,5 @@
 /** Keeps a healthy service running if the restrictions have cost it the start after its stop. */
+import { configuredId } from "@quorate/replica";
 import { withPredecessors } from "@quorate/transition";
 import { isLowering, isOperation } from "../../io/action-to-operation.ts";
 import { placeKey } from "../../snapshot/facts.ts";
@@ -8,7 +9,7 @@ import type { Draft, Restriction } from "./rule.ts";
 /** A stop on which another resource's stop or a fencing depends is still needed. */
 export function pinsOfStranded(draft: Draft): readonly Restriction[] {
   const { unrestricted, restrictions, decision, ordered } = draft;
-  if (restrictions.every(({ isProvisional }) => isProvisional === true)) return [];
+  if (restrictions.length === 0) return [];
   const { actions } = ordered.graph;
   const healthy = new Set(
     decision.state.resources.flatMap(({ id, configId, anonymous, role, failed, runningOn }) => {
@@ -30,5 +31,13 @@ export function pinsOfStranded(draft: Draft): readonly Restriction[] {
   const reason = "its start would wait for a resource that is held";
   return ending
     .filter(({ id }) => !needed.has(id))
-    .map(({ resource, node }) => ({ kind: "pin", resource, node, reason }));
+    .map(({ task, resource, node }) => {
+      const provider = restrictions.find(
+        (one) =>
+          one.provider !== undefined && configuredId(one.resource) === configuredId(resource),
+      )?.provider;
+      const pin = { kind: "pin", resource, node, reason } as const;
+      if (provider === undefined) return pin;
+      return { ...pin, refusal: { rule: "provider", task, resource, node, ...provider } };
+    });
 }

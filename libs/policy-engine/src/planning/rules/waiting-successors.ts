@@ -11,6 +11,7 @@ import { configuredId } from "@quorate/replica";
 import { type Action, type Graph, withoutActions, withoutWaitsFor } from "@quorate/transition";
 import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
 import { type Successor, placeKey } from "../../snapshot/facts.ts";
+import type { Hold } from "../graph/hold-back.ts";
 import type { Draft, Ruling } from "./rule.ts";
 
 export function holdSuccessors(graph: Graph, { facts }: Draft): Ruling {
@@ -25,8 +26,9 @@ export function holdSuccessors(graph: Graph, { facts }: Draft): Ruling {
   const postponed = graph.actions.filter(isOperation).filter(mustWait);
   if (postponed.length === 0) return {};
   const deleted = new Set(facts.deleted);
-  const hold = {
+  const hold: Hold = {
     reason: "a deleted resource has yet to stop",
+    isLasting: true,
     actions: postponed,
     // The scheduler orders stops after these probes, and the awaited stop may be among them
     skipped: postponed.filter(isProbe),

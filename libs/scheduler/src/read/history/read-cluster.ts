@@ -113,6 +113,7 @@ function emptyCluster(cib: Cib, nowMs: number, ignoresStickiness: boolean): Clus
     expiredMonitors: new Set(),
     deferred: [],
     absentFrom: new Map(),
+    assumed: [],
     warnings: [],
     recheckAtMs: recheck,
     unfencing: options.fencingEnabled && outline.usesUnfencing,

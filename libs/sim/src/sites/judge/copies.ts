@@ -39,6 +39,12 @@ export interface Copy {
   isPhantom: boolean;
   /** The last task that has failed since the last successful stop. */
   failedTask: string | null;
+  /** The role that it had at a recurring monitor's 7, until it is stopped, probed or found running. */
+  crashedAs: Role | null;
+  /** True from a failed probe until a later call shows its state. */
+  hasFailedProbe: boolean;
+  /** The number of its recurring monitors that have failed. */
+  failures: number;
   /** True if it is active, and its last probe has exited with 2, 5 or 6. Its stop would fail. */
   isUnconfirmed: boolean;
   /** True from a migration to another node until the stop that completes it. */
@@ -92,6 +98,9 @@ export class Copies {
       isHidden: false,
       isPhantom: false,
       failedTask: null,
+      crashedAs: null,
+      hasFailedProbe: false,
+      failures: 0,
       isUnconfirmed: false,
       hasMigrated: false,
       busyWith: null,
@@ -138,6 +147,13 @@ export class Copies {
       copy.isHidden = copy.isStray && (copy.isHidden || CANNOT_RUN.has(exitCode));
     }
     if (task === "notify") return;
+    if (intervalMs === 0)
+      copy.hasFailedProbe = rc === RC.error && (isProbe(call) || copy.hasFailedProbe);
+    if (intervalMs > 0 && rc === RC.notRunning && reaches(call, copy))
+      copy.crashedAs ??= copy.has.promoted ? "promoted" : "started";
+    else if (task !== "demote" && !(intervalMs > 0 && rc === RC.error)) copy.crashedAs = null;
+    if (intervalMs > 0 && (rc === RC.error || (rc === RC.notRunning && copy.has.started)))
+      copy.failures += 1;
     if (intervalMs === 0)
       copy.isUnconfirmed = copy.has.started && task === "monitor" && CANNOT_RUN.has(exitCode);
     if (isProbe(call) && copy.isPromotedByHand) {
@@ -238,6 +254,7 @@ export class Copies {
       copy.busyWith = null;
       copy.monitoringSinceMs = null;
       copy.failedTask = null;
+      copy.crashedAs = null;
       copy.isStranded = false;
     }
   }

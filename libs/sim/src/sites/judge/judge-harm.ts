@@ -31,7 +31,10 @@ export function isManaged({ primitive, node }: Copy, rules: Rules): boolean {
 }
 
 /** True if the cluster may not stop the copy, or one on its node that must stop before it. */
-export function isPinned({ primitive, node }: Copy, { copies, rules }: Situation): boolean {
+export function isPinned(
+  { primitive, node }: Copy,
+  { copies, rules }: Pick<Situation, "copies" | "rules">,
+): boolean {
   const above = withDependents(primitive, "stops-before", rules);
   return copies
     .filter((one) => one.node === node && above.has(one.primitive))
@@ -47,7 +50,7 @@ function isActive({ has }: Copy): boolean {
   return has.started || has.promoted;
 }
 
-function isBlocked({ primitive, failedTask }: Copy, { primitives }: Rules): boolean {
+export function isBlocked({ primitive, failedTask }: Copy, { primitives }: Rules): boolean {
   return failedTask === "stop" || (failedTask !== null && primitives.get(primitive)!.mayBlock);
 }
 

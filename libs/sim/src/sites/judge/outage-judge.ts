@@ -1,11 +1,13 @@
 /**
- * Follows each service through a run. One that is wanted and stays down needs an alarm that covers
- * it. docs/internals/simulation.md lists the exceptions.
+ * Follows each service through a run. One that is wanted and stays down needs a reason, and an alarm
+ * that covers it. docs/internals/simulation.md lists the exceptions.
  */
 import { originalName, primitiveOf } from "./call.ts";
 import { type Copy, GAINS, ROLES } from "./copies.ts";
+import { isFreeToRun } from "./judge-availability.ts";
 import { type Reports, whyUnnoticed, whyUnreported } from "./judge-health.ts";
 import type { Requests } from "./requests.ts";
+import type { Rules } from "./rules.ts";
 import {
   type Service,
   type Wishes,
@@ -24,6 +26,13 @@ export interface Sample extends Pick<Wishes, "requests" | "withdrawn"> {
   /** When such a fault last began or ended, or the DC or the requests changed. */
   readonly changedAtMs: number;
   readonly reports: () => Reports;
+  /** The rules of `requests`, with the ties that still bind after their removal. */
+  readonly bindingRules: () => Rules;
+  /**
+   * Returns the nodes on which the bare scheduler could give the service its role. Empty unless it
+   * would do so now, and the ledger covers all nodes.
+   */
+  readonly bareNodes: (service: Service) => readonly string[];
 }
 
 export interface OutageBounds {
@@ -40,12 +49,16 @@ export interface OutageCounts {
   alarmed: number;
   /** The long outages during a machine's fault, for which only "not OK" was checked. */
   noticed: number;
+  /** The long outages that the bare scheduler would have ended, and that a rule justifies. */
+  held: number;
 }
 
 interface Outage extends Service {
   readonly sinceMs: number;
   /** When the reports were last sufficient, or not yet due. */
   excusedAtMs: number;
+  /** When it last had a reason to be down, or was within its bound. */
+  justifiedAtMs: number;
   readonly countedAs: Set<keyof OutageCounts>;
 }
 
@@ -55,11 +68,13 @@ const ALARM_MS = 13_000;
 const SLACK_MS = 5_000;
 /** No alarm comes sooner, so the reports are not read. */
 const RECORDED_MS = 3_000;
+/** The pause before a restart doubles with each failure. */
+const RESTART_PAUSE_MS_MAX = 60_000;
 /** A stop waits for a monitor that hangs. No other monitor takes this long. */
 const HUNG_MONITOR_MS = 2_000;
 
 export class OutageJudge {
-  readonly counts: OutageCounts = { followed: 0, alarmed: 0, noticed: 0 };
+  readonly counts: OutageCounts = { followed: 0, alarmed: 0, noticed: 0, held: 0 };
   readonly #bounds: OutageBounds;
   #outages = new Map<string, Outage>();
   readonly #servedAtMs = new Map<string, number>();
@@ -101,16 +116,21 @@ export class OutageJudge {
           ...one,
           sinceMs: nowMs,
           excusedAtMs: nowMs,
+          justifiedAtMs: nowMs,
           countedAs: new Set(),
         },
       ]),
     );
     this.#isAllReported = true;
     for (const outage of this.#outages.values()) {
+      const seconds = Math.round((nowMs - outage.sinceMs) / 1_000);
+      const node = this.#freeNode(outage, sample);
+      if (node === null) outage.justifiedAtMs = nowMs;
+      if (nowMs - outage.justifiedAtMs > SLACK_MS)
+        return `${outage.id} is ${outage.role} nowhere, but nothing holds it on ${node} (after ${seconds} s)`;
       const why = this.#judge(outage, sample);
       if (why === null) outage.excusedAtMs = nowMs;
       if (nowMs - outage.excusedAtMs <= SLACK_MS) continue;
-      const seconds = Math.round((nowMs - outage.sinceMs) / 1_000);
       return `${outage.id} is ${outage.role} nowhere, but ${why} (after ${seconds} s)`;
     }
     return null;
@@ -157,6 +177,22 @@ export class OutageJudge {
         ROLES.filter((role) => most[role] > 0).map((role) => ({ id, role })),
       )
       .filter(isDown);
+  }
+
+  /** Returns a node on which the service should run by now, or null. An alarm is no excuse. */
+  #freeNode(outage: Outage, sample: Sample): string | null {
+    const { nowMs, requests, copies, disturbedAtMs, changedAtMs } = sample;
+    const workedAtMs = this.#lastWorkMs(outage, requests);
+    const calmMs = nowMs - Math.max(outage.sinceMs, changedAtMs, disturbedAtMs, workedAtMs);
+    if (calmMs < RECORDED_MS) return null;
+    const awaited = awaitedBy(outage.id, requests);
+    const failures = copies.flatMap((one) => (awaited.has(one.primitive) ? one.failures : []));
+    const pauseMs = Math.min(RESTART_PAUSE_MS_MAX, 500 * 2 ** Math.max(0, ...failures));
+    const nodes = calmMs < pauseMs ? [] : sample.bareNodes(outage);
+    const scene = { rules: sample.bindingRules(), copies };
+    const free = nodes.find((node) => isFreeToRun(outage, node, scene));
+    if (nodes.length > 0 && free === undefined) this.#count(outage, "held");
+    return free ?? null;
   }
 
   /** Returns how the reports fall short of what is due by now, or null. */

@@ -9,6 +9,7 @@ import { type Call, RC, describe, meaningOf, originalName, primitiveOf } from ".
 import { Copies, type Copy, reveal } from "./copies.ts";
 import { DeletedResources } from "./deleted-resources.ts";
 import { FencingGrounds } from "./fencing-grounds.ts";
+import { stopsBesideUser } from "./judge-availability.ts";
 import { type Situation, isManaged, judgeHarm } from "./judge-harm.ts";
 import { missingServices } from "./judge-health.ts";
 import { judgeOrder } from "./judge-order.ts";
@@ -95,6 +96,11 @@ export class SiteJudge {
 
   get copies(): readonly Copy[] {
     return this.#copies.all;
+  }
+
+  /** The rules with the ties that recent changes have removed. */
+  get bindingRules(): Rules {
+    return { ...this.#rules, ties: [...this.#rules.ties, ...this.#untied.ties] };
   }
 
   get missingServices(): readonly string[] {
@@ -186,6 +192,7 @@ export class SiteJudge {
     const copy = this.#copies.of(call);
     const isProvoked = wasBusy && this.#objection(call, judgeHarm) !== null;
     const isFailure = this.#isFailure(call, rc);
+    const besideUser = isFailure ? this.#objection(call, stopsBesideUser) : null;
     this.#copies.onEnd(call, rc, this.#ports.now());
     this.#afterMaintenance.onEnd(call, rc, copy);
     this.#rejected.onEnd(call, rc);
@@ -194,6 +201,8 @@ export class SiteJudge {
       this.#grounds.onFalseGround(call.node, `the rejected ${describe(call)}`);
     else if (isFailure && this.#afterMaintenance.isFailedSpare(copy))
       this.#grounds.onFalseGround(call.node, `the failed ${describe(call)}, a spare`);
+    else if (besideUser !== null)
+      this.#grounds.onFalseGround(call.node, `the failed ${describe(call)} ${besideUser}`);
     else if (isFailure) this.onFailure(call);
     if (call.intervalMs > 0) return;
     this.#lastWorkAtMs = this.#ports.now();

@@ -132,8 +132,11 @@ async function whyUnserved(
   if (!hasPrimaries && !resources.some(hasStoppedPart)) return null;
   // A node before 0.6.0 offers no way to accept such a standby
   if (conditions === undefined) return null;
-  const [client, { schedule }] = await Promise.all([cli.client(), import("@quorate/scheduler")]);
-  const decision = schedule(await fetchCib(client), atMs, "none");
+  const [client, { planTransition }] = await Promise.all([
+    cli.client(),
+    import("@quorate/policy-engine"),
+  ]);
+  const decision = planTransition(await fetchCib(client), atMs, "none");
   const outage = rootCauses(judgeServices(decision)).find(({ needs }) => needs !== undefined);
   if (outage !== undefined) return shortfallFinding(outage).summary;
   if (!hasPrimaries) return null;

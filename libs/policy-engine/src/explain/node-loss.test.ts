@@ -1,6 +1,7 @@
 import { type Cib, parseCib, serializeCib } from "@quorate/cib";
+import { lossScopes, placementsOf, schedule, simulateGraph } from "@quorate/scheduler";
 import { expect, test } from "vitest";
-import { lossScopes, placementsOf, schedule, simulateGraph, simulateLoss } from "./index.ts";
+import { simulateLoss } from "./node-loss.ts";
 
 const NODES = ["n0", "n1", "n2", "n3"];
 const NOW_MS = 1_700_000_000_000;

@@ -1,0 +1,156 @@
+/**
+ * Finds the ping rules that act on themselves. A ping instance deletes its attribute when it stops.
+ * If a rule on that attribute can move or stop something that the ping clone depends on, each of its
+ * effects changes the attribute again.
+ */
+import { colocationsOf } from "../constraints/colocations.ts";
+import {
+  constraintsNamed,
+  membersOf,
+  primitivesNamed,
+  roleNamed,
+} from "../constraints/constraint-parts.ts";
+import { type DependencySide, dependenciesOf, ordersOf } from "../constraints/orders.ts";
+import type { XmlElement } from "../types.ts";
+import { INFINITY_SCORE } from "../values.ts";
+import { child, children, descendants } from "../xml/element.ts";
+import { memoized } from "../xml/memoize.ts";
+
+/** A ping clone whose attribute a location constraint reads. */
+export interface PingClone {
+  readonly id: string;
+  readonly attribute: string;
+  /** The attribute's value on a node that reaches all hosts. */
+  readonly bestValue: string;
+  readonly readers: readonly XmlElement[];
+  /** The ways in which other resources can keep it from running. */
+  readonly needs: readonly Influence[];
+}
+
+export interface PingCycle {
+  /** The id of the location constraint. */
+  readonly location: string;
+  /** The id of the order or colocation that makes the ping clone a dependent. */
+  readonly constraint: string;
+  readonly ping: PingClone;
+}
+
+/** A change of `from` can change `to`. Each is a top-level resource in a role: `db promoted`. */
+interface Influence {
+  readonly from: readonly string[];
+  readonly to: readonly string[];
+  readonly constraint: XmlElement;
+  /** True if `to` may be kept from running, and not merely moved. */
+  readonly isBinding: boolean;
+}
+
+export const pingCycles: (configuration: XmlElement) => readonly PingCycle[] = memoized(
+  (configuration) =>
+    pingClones(configuration)
+      .filter(({ needs }) => needs.length > 0)
+      .flatMap((ping) => {
+        const needOf = needsByCause(ping, configuration);
+        return ping.readers.flatMap((location) => {
+          const [need] = placedBy(location, configuration).flatMap((one) => needOf.get(one) ?? []);
+          if (need === undefined) return [];
+          return { location: idOf(location), constraint: idOf(need.constraint), ping };
+        });
+      }),
+);
+
+export function pingClones(configuration: XmlElement): readonly PingClone[] {
+  const clones = children(child(configuration, "resources") ?? configuration, "clone");
+  return clones.flatMap((clone) =>
+    children(child(clone, "group") ?? clone, "primitive")
+      .filter(({ attributes }) => /^pingd?$/i.test(attributes["type"] ?? ""))
+      .flatMap((ping) => {
+        const attribute = valueOf(ping, "instance_attributes", "name") ?? "pingd";
+        const locations = constraintsNamed(configuration, "rsc_location");
+        const readers = locations.filter((one) => reads(one, attribute));
+        if (readers.length === 0) return [];
+        const needs = influences(configuration).filter(
+          ({ to, isBinding }) => isBinding && to.includes(`${idOf(clone)} started`),
+        );
+        return { id: idOf(clone), attribute, bestValue: bestValueOf(ping), readers, needs };
+      }),
+  );
+}
+
+const influences = memoized((configuration): readonly Influence[] => {
+  const named = ({ names, role }: DependencySide): readonly string[] =>
+    primitivesNamed(configuration, names).map(({ top }) => `${idOf(top)} ${role}`);
+  // A dependent's preferences do not move a clone that runs on all nodes
+  const movable = ({ names, role }: DependencySide): readonly string[] =>
+    primitivesNamed(configuration, names)
+      .filter(({ top }) => role === "promoted" || !isOnAllNodes(top, configuration))
+      .map(({ top }) => `${idOf(top)} ${role}`);
+  const ofOrders = dependenciesOf(ordersOf(configuration))
+    .filter(({ ordersStarts }) => ordersStarts)
+    .map(({ order: { constraint }, providers, users }) => {
+      return { from: named(providers), to: named(users), constraint, isBinding: true };
+    });
+  const ofColocations = colocationsOf(configuration).flatMap((colocation) => {
+    const { constraint, score, dependents, primaries } = colocation;
+    const isBinding = Math.abs(score) >= INFINITY_SCORE;
+    return [
+      { from: named(primaries), to: named(dependents), constraint, isBinding },
+      { from: named(dependents), to: movable(primaries), constraint, isBinding: false },
+    ];
+  });
+  return [...ofOrders, ...ofColocations];
+});
+
+/** Maps each resource whose change can reach the ping clone to the need through which it does. */
+function needsByCause(ping: PingClone, configuration: XmlElement): ReadonlyMap<string, Influence> {
+  const edges = influences(configuration).flatMap(({ from, to }) =>
+    to.map((one) => ({ from, one })),
+  );
+  const edgesTo = Map.groupBy(edges, ({ one }) => one);
+  const needOf = new Map(ping.needs.flatMap((need) => need.from.map((one) => [one, need])));
+  // The loop also visits the entries that it adds
+  for (const [one, need] of needOf) {
+    const causes = (edgesTo.get(one) ?? []).flatMap(({ from }) => from);
+    for (const cause of [one.replace(/ promoted$/, " started"), ...causes])
+      if (!needOf.has(cause)) needOf.set(cause, need);
+  }
+  return needOf;
+}
+
+function placedBy(location: XmlElement, configuration: XmlElement): readonly string[] {
+  const parts = [location, ...descendants(location)];
+  const sets = children(location, "resource_set");
+  const names = [location.attributes["rsc"] ?? "", ...sets.flatMap(membersOf)];
+  const isAboutPromotion = parts.some(
+    ({ attributes }) => roleNamed(attributes["role"]) === "promoted",
+  );
+  const role = isAboutPromotion ? "promoted" : "started";
+  return primitivesNamed(configuration, names).map(({ top }) => `${idOf(top)} ${role}`);
+}
+
+function reads(location: XmlElement, name: string): boolean {
+  return [...descendants(location)].some(
+    ({ attributes }) => attributes["attribute"] === name || attributes["score-attribute"] === name,
+  );
+}
+
+function bestValueOf(ping: XmlElement): string {
+  const parameter = (name: string): string => valueOf(ping, "instance_attributes", name) ?? "";
+  const hosts = parameter("host_list").trim().split(/\s+/).length;
+  return String(hosts * (Number.parseInt(parameter("multiplier"), 10) || 1));
+}
+
+function isOnAllNodes(top: XmlElement, configuration: XmlElement): boolean {
+  const nodes = child(configuration, "nodes")?.children.length ?? 0;
+  return (
+    top.name === "clone" && Number(valueOf(top, "meta_attributes", "clone-max") ?? nodes) >= nodes
+  );
+}
+
+function valueOf(resource: XmlElement, set: string, name: string): string | undefined {
+  const pairs = children(resource, set).flatMap((one) => one.children);
+  return pairs.find(({ attributes }) => attributes["name"] === name)?.attributes["value"];
+}
+
+function idOf({ attributes }: XmlElement): string {
+  return attributes["id"] ?? "";
+}

@@ -1,0 +1,60 @@
+/**
+ * Remembers the holders that a monitor has found not running. The history loses that result when the
+ * demotion fails too. Source: docs/internals/interlock.md.
+ */
+import { MANUAL_WORK_LEVEL, type NodeName } from "@quorate/core";
+import { type OperationResult, isFailure, isSameDefinition } from "@quorate/executor";
+import { OCF_EXIT, meansActive } from "@quorate/ocf";
+import { holderDefinition } from "./holder-definitions.ts";
+import { holdersOf } from "./holder-ledger.ts";
+import type { CrashedCopy } from "./ledger-notes.ts";
+import type { Replica } from "./replica.ts";
+
+type Place = Pick<CrashedCopy, "resource" | "node">;
+
+type Noted = Pick<Replica, "notes" | "featureLevel">;
+
+/** Returns none during an upgrade: an older DC would fence for a stop that has failed under a user. */
+export function crashedCopies({ notes, featureLevel }: Noted): readonly CrashedCopy[] {
+  return featureLevel < MANUAL_WORK_LEVEL ? [] : [...notes.crashed.values()];
+}
+
+export function hasCrashed(replica: Noted, place: Place): boolean {
+  return crashedCopies(replica).some((one) => keyOf(one) === keyOf(place));
+}
+
+/**
+ * Call for every result that was not cancelled, in the order of the calls. `isClaim` is true for the
+ * history of a claimed executor, which repeats earlier results but may lack the monitor's.
+ */
+export function noteCrash(
+  replica: Replica,
+  { node, isClaim }: { readonly node: NodeName; readonly isClaim: boolean },
+  result: OperationResult,
+): void {
+  const { crashed } = replica.notes;
+  const { operation, callId, status, rc } = result;
+  const { resource, task, intervalMs, targetRc } = operation;
+  const key = keyOf({ resource, node });
+  // Only a successful stop ends the recovery
+  if (task === "demote" || task === "notify" || (task === "stop" && isFailure(result))) return;
+  if (isClaim && callId < (crashed.get(key)?.callId ?? 0)) return;
+  const isFailedMonitor = intervalMs > 0 && isFailure(result) && !meansActive(rc);
+  if (!isFailedMonitor) return void crashed.delete(key);
+  if (status !== "done" || rc !== OCF_EXIT.notRunning || crashed.has(key)) return;
+  // A monitor with changed parameters does not see the copy that runs under the previous ones
+  const held = holderDefinition(replica, { resource, node });
+  if (held !== undefined && !isSameDefinition(held, operation)) return;
+  const role = targetRc === OCF_EXIT.promoted ? "promoted" : "started";
+  crashed.set(key, { resource, node, role, callId });
+}
+
+/** Call after a command that may have ended holders without a result. */
+export function pruneCrashes({ notes, ledger }: Replica): void {
+  for (const [key, { resource, node }] of notes.crashed)
+    if (!holdersOf(ledger, resource).some((one) => one.node === node)) notes.crashed.delete(key);
+}
+
+function keyOf({ resource, node }: Place): string {
+  return `${resource} ${node}`;
+}
