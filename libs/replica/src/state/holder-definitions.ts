@@ -1,13 +1,13 @@
 /**
  * The definition under which each holder was last found running. The executor has the complete
- * list; this one serves if the node has lost its store without a reboot. It contains secrets, and
- * no client may read it.
+ * list; this one serves if the node has lost its store without a reboot, or is the target of a
+ * migration. It contains secrets, and no client may read it.
  */
 import type { NodeName } from "@quorate/core";
 import { type OperationResult, isFailure } from "@quorate/executor";
 import { meansActive } from "@quorate/ocf";
 import { evidenceOf } from "./holder-evidence.ts";
-import { holdersOf } from "./holder-ledger.ts";
+import { holdersOf, isArrival } from "./holder-ledger.ts";
 import type { HolderDefinition } from "./ledger-notes.ts";
 import type { Replica } from "./replica.ts";
 
@@ -35,12 +35,17 @@ export function showsDefinition(result: OperationResult): boolean {
 }
 
 export function noteDefinition(replica: Replica, node: NodeName, result: OperationResult): void {
-  const { resource, agent, parameters } = result.operation;
+  const { resource, task, agent, parameters } = result.operation;
   const { definitions } = replica.notes;
-  const bootId = replica.nodes.get(node)?.bootId ?? null;
+  const note = (host: NodeName): void => {
+    const bootId = replica.nodes.get(host)?.bootId ?? null;
+    definitions.set(`${resource} ${host}`, { resource, node: host, bootId, agent, parameters });
+  };
+  if (task === "migrate_to")
+    for (const one of holdersOf(replica.ledger, resource))
+      if (isArrival(one) && one.resource === resource && one.source === node) note(one.node);
   if (evidenceOf(result) === "stopped") definitions.delete(`${resource} ${node}`);
-  else if (showsDefinition(result))
-    definitions.set(`${resource} ${node}`, { resource, node, bootId, agent, parameters });
+  else if (showsDefinition(result)) note(node);
 }
 
 /** Call after a command that may have ended holders without a result. */

@@ -13,6 +13,7 @@ import {
   isProbe,
   isRecheck,
   isRejection,
+  isSameDefinition,
 } from "@quorate/executor";
 import { OCF_EXIT, ocfExitName } from "@quorate/ocf";
 import {
@@ -20,6 +21,7 @@ import {
   doubtfulCopy,
   holderDefinition,
   holdersOf,
+  isArrival,
   lastKnownCib,
   resourceHistory,
 } from "@quorate/replica";
@@ -32,8 +34,9 @@ export function withOperationMarks(
   isUnconfirmed: (probe: OperationAction) => boolean,
 ): Graph {
   const known = lastKnownCib(replica);
-  const actions = graph.actions.map((action): Action => {
-    if (!isOperation(action)) return action;
+  const actions = graph.actions.map((planned): Action => {
+    if (!isOperation(planned)) return planned;
+    const action = underArrivedDefinition(planned, graph, replica);
     const marks = marksOf(action, replica);
     if (marks === null) return action;
     const marked = { ...action, meta: { ...action.meta, ...marks } };
@@ -71,6 +74,31 @@ function underHeldDefinition(probe: OperationAction, replica: Replica, known: Ci
   if (held === undefined || resourceHistory(known, probe.node, probe.resource) !== null)
     return probe;
   return { ...probe, agent: held.agent, parameters: held.parameters };
+}
+
+/** A guest arrives under the definition of its `migrate_to`, which the target has never seen. */
+function underArrivedDefinition(
+  action: OperationAction,
+  graph: Graph,
+  replica: Replica,
+): OperationAction {
+  const { resource, node, task } = action;
+  if (task !== "migrate_from" && task !== "stop" && !isProbe(action)) return action;
+  const arrival = holdersOf(replica.ledger, resource).find(
+    (one) => isArrival(one) && one.resource === resource && one.node === node,
+  );
+  const held = arrival && holderDefinition(replica, action);
+  if (held === undefined) return action;
+  // If the source's definition is still the configured one, the target's differs only by a rule
+  const isUnchanged = graph.actions
+    .filter(isOperation)
+    .some(
+      (one) =>
+        one.resource === resource &&
+        one.node === arrival?.source &&
+        isSameDefinition({ agent: one.agent!, parameters: one.parameters }, held),
+    );
+  return isUnchanged ? action : { ...action, agent: held.agent, parameters: held.parameters };
 }
 
 function marksOf(action: OperationAction, replica: Replica): Record<string, string> | null {
