@@ -41,7 +41,7 @@ export function interleaveWarnings(cib: Cib): readonly Issue[] {
   return [...warnings.values()];
 }
 
-function causesRestarts({ order, providers, users }: Dependency): boolean {
-  const isAboutStarts = providers.role === "started" && users.role === "started";
+function causesRestarts({ order }: Dependency): boolean {
+  const isAboutStarts = order.first.task === "start" && order.next.task === "start";
   return isAboutStarts && order.isSymmetrical && !order.isAnyOf;
 }

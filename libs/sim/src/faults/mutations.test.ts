@@ -287,7 +287,7 @@ const FOUND = [
     ...stored("cleanup-of-slow-primary"),
     want: /^site: one promotion too many/,
   },
-  { mutation: "stops-before-probes", seed: 6, want: /^site: harmless commands caused/ },
+  { mutation: "stops-before-probes", seed: 99, want: /^site: harmless commands caused/ },
   { mutation: "rejoin-not-probed", seed: 402, want: /: colocation: db3 is started on/ },
   { mutation: "cleanup-erases-state", seed: 37, want: /^site: one copy too many/ },
   { mutation: "deletion-unordered", seed: 9, want: /^site: under a user/ },
