@@ -8,12 +8,14 @@ import type { Decision, ResourceState } from "@quorate/scheduler";
 import type { Command, CommandOutcome } from "@quorate/replica";
 import type { Refusal } from "@quorate/interlock";
 import type { ExecutorRequest, LocalRequest } from "@quorate/executor";
+import type { OperationAction } from "./action-to-operation.ts";
 
 /** The part of a scheduler decision that the engine needs. The rest is only for display. */
 export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions" | "warnings"> & {
   readonly refusals?: readonly Refusal[];
   readonly held?: readonly ResourceId[];
   readonly postponed?: readonly ResourceId[];
+  readonly heldProbes?: readonly OperationAction[];
   readonly needsFollowUp?: boolean;
   /** Has at least the unmanaged resources. */
   readonly state?: { readonly resources: readonly Pick<ResourceState, "configId" | "managed">[] };

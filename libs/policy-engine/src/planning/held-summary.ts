@@ -1,9 +1,10 @@
 /** Says what the holds have removed from a graph, so that a plan claims only what it will do. */
 import type { ResourceId } from "@quorate/core";
+import { isProbe } from "@quorate/executor";
 import { configuredId } from "@quorate/replica";
 import type { Decision, SummaryAction } from "@quorate/scheduler";
 import type { Action, Graph } from "@quorate/transition";
-import { isOperation } from "../io/action-to-operation.ts";
+import { type OperationAction, isOperation } from "../io/action-to-operation.ts";
 
 /** Returns the resources that have an action in `full`, but not in `rest`. */
 export function postponedResources(full: Graph, rest: Graph): readonly ResourceId[] {
@@ -36,4 +37,8 @@ function removedActions(full: Graph, rest: Graph): readonly Action[] {
 
 function keyOf({ key, node }: Action): string {
   return `${key} ${node}`;
+}
+
+export function heldProbes(full: Graph, rest: Graph): readonly OperationAction[] {
+  return removedActions(full, rest).filter(isOperation).filter(isProbe);
 }

@@ -10,6 +10,7 @@ import type { NodeName, ResourceId } from "@quorate/core";
 import type { Refusal } from "@quorate/interlock";
 import { type Amendment, type Decision, schedule } from "@quorate/scheduler";
 import { type Graph, withEdges } from "@quorate/transition";
+import type { OperationAction } from "../io/action-to-operation.ts";
 import { isAtSystemShutdown } from "../node-state/leave-request.ts";
 import { factsOf, placeKey } from "../snapshot/facts.ts";
 import {
@@ -19,7 +20,7 @@ import {
 } from "./graph/hidden-copies.ts";
 import { holdBack } from "./graph/hold-back.ts";
 import { orderUsersFirst } from "./graph/user-orderings.ts";
-import { postponedResources, withHeldBlocked } from "./held-summary.ts";
+import { heldProbes, postponedResources, withHeldBlocked } from "./held-summary.ts";
 import { FACT_RULES, GRAPH_RULES, PLACEMENT_RULES } from "./rules/all-rules.ts";
 import type { Draft, Mark, Restriction, Snapshot } from "./rules/rule.ts";
 
@@ -30,6 +31,8 @@ export interface Plan extends Decision {
   readonly held: readonly ResourceId[];
   /** The resources of which a hold has removed any action. */
   readonly postponed: readonly ResourceId[];
+  /** The probes that a hold has removed. Their resources may run on those nodes. */
+  readonly heldProbes: readonly OperationAction[];
   /** True if the planner must run again once this plan has been carried out. */
   readonly needsFollowUp: boolean;
 }
@@ -133,6 +136,7 @@ function planOf(draft: Draft): Plan {
     ],
     held: [...held],
     postponed: postponedResources(full, graph),
+    heldProbes: heldProbes(full, graph),
     needsFollowUp: fencesUnmanagedCopy(decision),
   };
 }

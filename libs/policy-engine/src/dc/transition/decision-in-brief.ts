@@ -16,6 +16,7 @@ export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
     refusals = [],
     held = [],
     postponed = [],
+    heldProbes = [],
   } = decision;
   const acted = new Set(actions.map(({ resource }) => resource));
   const each = Math.max(CANDIDATES_EACH_MIN, Math.floor(CANDIDATES_MAX / acted.size));
@@ -35,6 +36,7 @@ export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
     refusals,
     held,
     postponed,
+    ...(heldProbes.length > 0 && { heldProbes }),
     ...(decision.needsFollowUp === true && { needsFollowUp: true }),
     ...(unmanaged.length > 0 && { state: { resources: unmanaged } }),
   };

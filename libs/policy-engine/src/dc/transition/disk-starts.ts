@@ -38,7 +38,7 @@ interface Expectation {
 }
 
 export function withDiskGrants(
-  graph: Graph,
+  { graph, heldProbes }: { readonly graph: Graph; readonly heldProbes: readonly OperationAction[] },
   context: DiskContext,
 ): HeldPlan & { readonly refusals: readonly Refusal[] } {
   const { replica, configuration, diskRequests } = context;
@@ -50,7 +50,8 @@ export function withDiskGrants(
   }
 
   const rule = diskRuleOf(replica, configuration);
-  const taken = [...lastingMounts(graph, context), ...unprobedMounts(operations, context)];
+  const unprobed = unprobedMounts([...operations, ...heldProbes], context);
+  const taken = [...lastingMounts(graph, context), ...unprobed];
   const actions = [...graph.actions];
   const held = new Set<ActionId>();
   const refusals: Refusal[] = [];

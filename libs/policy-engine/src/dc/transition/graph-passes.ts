@@ -3,6 +3,7 @@
  * docs/architecture.md shows the same list, and a test keeps the two equal.
  */
 import type { Refusal } from "@quorate/interlock";
+import type { OperationAction } from "../../io/action-to-operation.ts";
 import type { DecisionInBrief } from "../../io/effects.ts";
 import { LedgerAbsence } from "../../resource-state/ledger-absence.ts";
 import { asScheduled } from "../../snapshot/with-deleted.ts";
@@ -21,6 +22,7 @@ import { withProbesFirst } from "./unverified-states.ts";
 
 export interface AdaptedPlan extends Reconciled {
   readonly refusals: readonly Refusal[];
+  readonly heldProbes: readonly OperationAction[];
 }
 
 export interface PassContext extends DiskContext {
@@ -84,7 +86,7 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     reason:
       "Two resources may name one file system. A start may mount only the one that it is " +
       "granted, and waits while another resource has it.",
-    apply: (plan, context) => withHold(plan, withDiskGrants(plan.graph, context)),
+    apply: (plan, context) => withHold(plan, withDiskGrants(plan, context)),
   },
   {
     name: "mark operations in doubt",
@@ -125,10 +127,17 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
 
 /** Applies the passes in order, and stops at one that finds the decision outdated. */
 export function applyGraphPasses(
-  { graph, held, refusals = [] }: DecisionInBrief,
+  { graph, held, refusals = [], heldProbes = [] }: DecisionInBrief,
   context: PassContext,
 ): Outdated | AdaptedPlan {
-  let plan: AdaptedPlan = { graph, adopted: new Map(), left: [], held: new Set(held), refusals };
+  let plan: AdaptedPlan = {
+    graph,
+    adopted: new Map(),
+    left: [],
+    held: new Set(held),
+    refusals,
+    heldProbes,
+  };
   for (const { apply } of GRAPH_PASSES) {
     const next = apply(plan, context);
     if ("outdatedBy" in next) return next;
