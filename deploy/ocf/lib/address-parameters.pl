@@ -86,8 +86,20 @@ sub ip {
     return $text =~ s/(\d+)\z/$1 + $instance/er;
 }
 
-# Returns the packed address, or undef if it is invalid.
+# True if the cluster uses the address to reach the given node, or any node if none is given. In
+# the variable's pairs NODE=ADDRESS, this node has the empty name.
+sub is_of_node {
+    my ($node) = @_;
+    my $address = parse_address(ip()) // return 0;
+    my @pairs = map { [split(/=/, $_, 2)] } split(' ', $ENV{QUORATE_NODE_ADDRESSES} // '');
+    my @owners = map { $_->[0] } grep { (parse_address($_->[1]) // '') eq $address } @pairs;
+    return scalar grep { $_ eq ($node // $_) } @owners;
+}
+
+# Returns the packed address, or undef if it is invalid. This node's own address is never the
+# resource's, so it counts as stopped, and a stop leaves it alone.
 sub wanted_address {
+    return undef if is_of_node('');
     my $has_own = is_true(parameter('unique_clone_address'));
     my $address = parse_address(ip()) // return undef;
     return undef if $address =~ /^\0...\z/s || $has_own && length $address == 16;
@@ -121,6 +133,7 @@ sub number {
 # Validates and returns the parameters for `start`. Exits with a reason if one is invalid.
 sub checked_parameters {
     refuse('parameter ip is missing') if ip() eq '';
+    refuse(ip() . ' is the address of a node: give the service one of its own') if is_of_node();
     my $address = wanted_address() // refuse('not a usable address: ' . ip());
     my ($card, $label) = wanted_card();
     refuse("not a name of a network card: $card")

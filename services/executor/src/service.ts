@@ -35,6 +35,7 @@ import { shareClients } from "./clients/share-floating-ip-tcp-clients.ts";
 import { type AgentHelpers, NO_HELPERS, createAgentHelpers } from "./tools/send-arp-fallback.ts";
 import { type AgentRunner, notInstalled } from "./agents/agent-run.ts";
 import { createAgentTools } from "./tools/agent-tools.ts";
+import { nodeAddressVariable } from "./tools/node-address-variable.ts";
 import { awaitAgents, knownAgents } from "./agents/wait-for-missing-agent.ts";
 import { type ExecutorHost, hostExecutor, storedRecords } from "./run-executor-loop.ts";
 import { createDiskProbe } from "./disk-probe.ts";
@@ -279,12 +280,13 @@ function createRunners({ config, log, closers, starter, ...init }: RunnerContext
   const { node, paths } = config;
   const host = { node, ocfRoot: paths.ocfRoot, stateDirectory: agentState(config) };
   const shipped = findShippedFiles(paths.ocfAgents);
+  const tools = shipped === null ? null : createAgentTools({ shipped, run: paths.run, log });
   const ocf = createOcfRunner({
     directories: paths.ocfAgents,
     host,
     helpers: agentHelpers(config, shipped, log),
     environment: paths.agentEnvironment,
-    ...(shipped === null ? {} : { tools: createAgentTools({ shipped, run: paths.run, log }) }),
+    ...(tools && { tools: () => ({ ...tools(), ...nodeAddressVariable(config) }) }),
     start: starter.run,
   });
   const initRunners = createInitRunners(init);
