@@ -41,3 +41,4 @@ export { matchesQuery } from "./event-query.ts";
 export { AlarmPoller } from "./direct/alarm-poller.ts";
 export { AlarmSender } from "./direct/alarm-sender.ts";
 export { adviceFor } from "./troubleshooting-advice.ts";
+export { unknownEventTexts } from "./unknown-events.ts";

@@ -10,7 +10,9 @@ import {
   addQueryAction,
   endOfSpan,
   withJsonFailure,
+  writeWarnings,
 } from "@quorate/cli";
+import { unknownEventTexts } from "@quorate/notifier";
 import { LOCAL_TIMES } from "@quorate/terminal";
 import type { Command } from "commander";
 import { deadLetterLines, recipientLines } from "../../output/render-recipients.ts";
@@ -51,6 +53,11 @@ async function list(cli: Cli, { outputAs }: OutputOption): Promise<number> {
     const nowMs = cli.environment.wallMs();
     for (const line of recipientLines(recipients, LOCAL_TIMES, nowMs)) cli.printLine(line);
   }
+  for (const { name, gets } of recipients)
+    writeWarnings(
+      cli,
+      unknownEventTexts(gets.match).map((text) => `${name}: ${text}`),
+    );
   return EXIT.ok;
 }
 

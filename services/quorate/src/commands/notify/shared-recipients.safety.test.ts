@@ -55,6 +55,21 @@ test("an observer's backup lacks the recipients, and restoring it keeps them", a
   expect(text).toContain("Skipped the recipients hook");
 });
 
+test.each([
+  ["node.down", /no event node.down.*node.lost/s],
+  ["nod.lost", /did you mean node.lost/],
+])("a filter for the unknown event %s is refused, unless it exists already", async (type, want) => {
+  const input = file("typo.yaml", { ...HOOK, name: "typo", match: [type, "storage.disk-full"] });
+  const add = (...options: string[]) => cluster.run("root", "notify", "add", input, ...options);
+  expect(await add()).toMatchObject({ code: 65, text: expect.stringMatching(want) });
+  expect(await add("--force")).toMatchObject({
+    code: 0,
+    text: expect.not.stringContaining("storage"),
+  });
+  expect(await add("--replace")).toMatchObject({ code: 0, text: expect.stringMatching(want) });
+  await cluster.run("root", "notify", "remove", "typo");
+});
+
 const MAIL = { kind: "email", from: "a@example.org", to: ["b@example.org"] };
 
 test.each([

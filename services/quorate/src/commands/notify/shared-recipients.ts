@@ -1,5 +1,12 @@
 /** `quorate notify add` and `remove`: change the recipients that all nodes share. */
-import { type Cli, CommandFailure, EXIT, addChangeAction, readInputFile } from "@quorate/cli";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  addChangeAction,
+  readInputFile,
+  writeWarnings,
+} from "@quorate/cli";
 import type { QuorateClient } from "@quorate/client";
 import {
   QuorateError,
@@ -11,6 +18,7 @@ import {
   retryStale,
   sharedSinksText,
 } from "@quorate/core";
+import { unknownEventTexts } from "@quorate/notifier";
 import type { Command } from "commander";
 
 const ADD_HELP = `
@@ -29,6 +37,7 @@ export function addSharedRecipientCommands(notify: Command, cli: Cli): void {
     .command("add <file>")
     .description("add the recipients in a YAML file (- for standard input) to all nodes")
     .option("--replace", "replace cluster-wide recipients of the same name")
+    .option("--force", "accept an event type that resembles the cluster's, as one of your own")
     .addHelpText("after", ADD_HELP);
   addChangeAction(cli, adding, add);
   const removing = notify
@@ -37,24 +46,49 @@ export function addSharedRecipientCommands(notify: Command, cli: Cli): void {
   addChangeAction(cli, removing, remove);
 }
 
-async function add(cli: Cli, file: string, options: { readonly replace?: true }): Promise<number> {
+interface AddOptions {
+  readonly replace?: true;
+  readonly force?: true;
+}
+
+async function add(cli: Cli, file: string, options: AddOptions): Promise<number> {
   // Imported lazily: the YAML parser and the schemas are slow to load
   const { readRecipientFile } = await import("./recipient-file.ts");
   const added = await readRecipientFile(cli, file, await readInputFile(file, cli.environment));
   const names = added.map(nameOf);
+  const unknown = added.flatMap(unknownEventsOf);
   await changeSharedSinks(cli, (present) => {
     const taken = present.map(nameOf).filter((name) => names.includes(name));
     if (taken.length > 0 && options.replace !== true) {
       const message = `${taken.join(", ")}: already exists. Nothing was changed; use --replace`;
       throw new CommandFailure(EXIT.exists, message);
     }
+    const known = present.flatMap(unknownEventsOf);
+    const mistakes = unknown.filter((text) => !known.includes(text));
+    if (mistakes.length > 0 && options.force !== true) {
+      const advice =
+        "Nothing was changed. For a type that you raise with `quorate alarm`, use --force";
+      throw new CommandFailure(EXIT.badData, [...mistakes, advice].join("\n"));
+    }
     return [...present.filter((sink) => !names.includes(nameOf(sink))), ...added];
   });
+  writeWarnings(cli, unknown);
   cli.note({ recipients: names });
   cli.printText(
     `Added ${names.join(", ")} for all nodes. To try it: quorate notify test ${names.join(" ")}`,
   );
   return EXIT.ok;
+}
+
+/** A sink has a filter, and each of its recipients may have one. */
+function unknownEventsOf(sink: SharedSink): readonly string[] {
+  const patternsIn = (value: unknown): readonly string[] => {
+    if (typeof value !== "object" || value === null) return [];
+    return Object.entries(value).flatMap(([key, inner]) =>
+      key === "match" && Array.isArray(inner) ? inner.map(String) : patternsIn(inner),
+    );
+  };
+  return unknownEventTexts(patternsIn(sink.settings)).map((text) => `${nameOf(sink)}: ${text}`);
 }
 
 async function remove(cli: Cli, names: readonly string[]): Promise<number> {
