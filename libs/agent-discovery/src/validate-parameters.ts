@@ -21,8 +21,9 @@ import type { AgentEnvironment } from "./remote-agents.ts";
 import { cloneMetaFor } from "./clone-meta.ts";
 
 const TIMEOUT_MS = 5_000;
-/** The maximum number of resources to validate. An interactive change rarely has more. */
-const RESOURCES_MAX = 8;
+const PARALLEL_MAX = 8;
+/** The maximum number of resources to validate for one change. */
+const RESOURCES_MAX = 32;
 
 export interface ValidationOptions {
   /** True if the agent may run without a sandbox, because the cluster is about to run it anyway. */
@@ -92,20 +93,30 @@ export async function refusals(
   resources: readonly XmlElement[],
   options: ValidationOptions = {},
 ): Promise<Refusals> {
-  const primitives = resources.filter(({ name }) => name === "primitive").slice(0, RESOURCES_MAX);
-  const found = await Promise.all(
-    primitives.map(async (resource) => {
-      const id = attribute(resource, "id") ?? "";
-      const answer = await validate(environment, root, resource, options);
+  const primitives = resources.filter(({ name }) => name === "primitive");
+  const found: { readonly kind: keyof Refusals; readonly issue: Issue }[] = [];
+  const add = (kind: keyof Refusals, message: string, place: Issue["place"]): void =>
+    void found.push({ kind, issue: { severity: "warning", path: "", place, message } });
+  const deadlineMs = performance.now() + TIMEOUT_MS;
+  let done = 0;
+  while (done < Math.min(primitives.length, RESOURCES_MAX) && performance.now() < deadlineMs) {
+    const batch = primitives.slice(done, done + PARALLEL_MAX);
+    const answers = await Promise.all(
+      batch.map((one) => validate(environment, root, one, options)),
+    );
+    for (const [at, resource] of batch.entries()) {
+      const [id, answer] = [attribute(resource, "id") ?? "", answers[at]!];
       const verdict = answer === null ? null : await judge(root, id, answer);
-      if (verdict === null) return [];
-      const message = `${id}: ${verdict.text}`;
-      const issue: Issue = { severity: "warning", path: "", place: resource.place, message };
-      return [{ kind: verdict.kind, issue }];
-    }),
-  );
+      if (verdict !== null) add(verdict.kind, `${id}: ${verdict.text}`, resource.place);
+    }
+    done += batch.length;
+  }
+  if (done < primitives.length) {
+    const text = `the parameters of ${primitives.length - done} more resources were not checked by their agents`;
+    add("unchecked", `${text}. \`quorate preflight\` checks them all`, null);
+  }
   const issuesOf = (kind: keyof Refusals): readonly Issue[] =>
-    found.flat().flatMap((one) => (one.kind === kind ? one.issue : []));
+    found.flatMap((one) => (one.kind === kind ? one.issue : []));
   return {
     wrong: issuesOf("wrong"),
     doubtful: issuesOf("doubtful"),
@@ -126,8 +137,15 @@ async function judge(
   const { agent, run, obstacle, parameters, hasSecrets } = answer;
   if (run === null || obstacle !== null)
     return { kind: "unchecked", text: `parameters not checked: ${obstacle}` };
-  const text = hasSecrets ? "" : complaint(run);
+  const text = complaint(run);
   if (text === "") return null;
+  if (hasSecrets)
+    return {
+      kind: "unchecked",
+      text: "parameters not checked: the agent may need its secret for that",
+    };
+  if (inheritsParameters(root, resource))
+    return { kind: "unchecked", text: "parameters not checked: some are inherited" };
   const { awaitsInterface } = await import("@quorate/machine/validation");
   const awaited = await awaitsInterface(makeCib(root), { resource, complaint: run.stderr });
   if (awaited !== null) {
@@ -142,8 +160,18 @@ async function judge(
     : { kind: "doubtful", text: `${agent} says on this machine: ${text}` };
 }
 
+function inheritsParameters(root: XmlElement, resource: string): boolean {
+  const configuration = configurationOf(root);
+  const around = children(configuration, "resources")
+    .flatMap((section) => pathTo(section, resource) ?? [])
+    .filter((one) => attribute(one, "id") !== resource);
+  return [...around, ...children(configuration, "rsc_defaults")].some(
+    (one) => children(one, "instance_attributes").length > 0,
+  );
+}
+
 /** True if only some nodes may probe the resource. The others usually cannot see its storage. */
-function hasExclusiveNodes(root: XmlElement, resource: string): boolean {
+export function hasExclusiveNodes(root: XmlElement, resource: string): boolean {
   const configuration = configurationOf(root);
   const ids = children(configuration, "resources")
     .flatMap((section) => pathTo(section, resource) ?? [])

@@ -74,7 +74,7 @@ export {
   runtimeWarnings,
 } from "./check/unsupported-features.ts";
 export { liveWarnings, repeatedLiveWarnings } from "./check/unimplemented-feature-warnings.ts";
-export { clusterOption, readNvpairs, setsByPrecedence } from "./nvpair.ts";
+export { clusterOption, rankedSets, readNvpairs, setsByPrecedence } from "./nvpair.ts";
 export {
   defaultTimeoutMs,
   isRecurring,
@@ -234,3 +234,5 @@ export { CHANGE_LENGTH_MAX, requireLoadableSize } from "./check/change-size.ts";
 export { isKnownValid } from "./check/incremental-check.ts";
 export { touchedPart } from "./check/touched-part.ts";
 export { replacesDocument } from "./operation.ts";
+export { namesUnknownNode } from "./check/check-references.ts";
+export { agentPairId, isAgentPair } from "./agent-pairs.ts";

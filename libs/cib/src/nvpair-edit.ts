@@ -2,6 +2,8 @@
  * Builds the XML for a `modify` operation that sets one attribute of a node or resource. An
  * existing nvpair is updated in place, whatever its id.
  */
+import { rankedSets } from "./nvpair.ts";
+import { agentPairId } from "./agent-pairs.ts";
 import type { XmlElement } from "./types.ts";
 import { attribute, child, children, findById, makeElement } from "./xml/element.ts";
 import { serializeXml } from "./xml/serialize-xml.ts";
@@ -12,12 +14,14 @@ export interface PairSetting {
   readonly value: string;
   /** The id to use if the node or resource has no attribute set yet and one must be created. */
   readonly newSetId: string;
+  readonly isByAgent?: boolean;
 }
 
 interface NodeSetting {
   readonly node: string;
   readonly name: string;
   readonly value: string;
+  readonly isByAgent?: boolean;
 }
 
 /**
@@ -63,7 +67,7 @@ export function configuredNode(root: XmlElement, name: string): XmlElement | nul
 export function pairIn(
   root: XmlElement,
   owner: XmlElement,
-  { kind, name, value, newSetId }: PairSetting,
+  { kind, name, value, newSetId, isByAgent = false }: PairSetting,
 ): XmlElement {
   const sets = plainSets(owner, kind);
   for (const set of sets) {
@@ -76,12 +80,16 @@ export function pairIn(
   }
   const known = sets[0] === undefined ? null : attribute(sets[0], "id");
   const setId = known ?? freeId(root, newSetId);
-  return setWith(kind, setId, { id: freeId(root, `${setId}-${name}`), name, value });
+  // As in Pacemaker, `#health` gets the id `nodes-1-.health`
+  const wanted = `${setId}-${name.replaceAll(/[^\p{L}\p{N}_.-]/gu, ".")}`;
+  const id = freeId(root, isByAgent ? agentPairId(wanted) : wanted);
+  return setWith(kind, setId, { id, name, value });
 }
 
+/** In order of precedence. */
 function plainSets(owner: XmlElement | null, kind: PairSetting["kind"]): readonly XmlElement[] {
   if (owner === null) return [];
-  return children(owner, kind).filter(
+  return rankedSets(owner.children, kind).filter(
     (set) => attribute(set, "id") !== null && child(set, "rule") === null,
   );
 }

@@ -4,7 +4,7 @@
  */
 import type { Cib, XmlElement } from "./types.ts";
 import { parseScore } from "./values.ts";
-import { attribute, children } from "./xml/element.ts";
+import { attribute, children, makeElement } from "./xml/element.ts";
 
 /**
  * Returns the pairs of one set in document order. The first pair of each name wins. Rules,
@@ -48,16 +48,23 @@ export function clusterOption(cib: Cib, name: string): string | null {
   const configuration = cib.root.children.find((section) => section.name === "configuration");
   const config = configuration?.children.find((section) => section.name === "crm_config");
   if (config === undefined) return null;
-  const sets = setsByPrecedence(config, "cluster_property_set").filter(
+  const sets = rankedSets(config.children, "cluster_property_set").filter(
     (set) => children(set, "rule").length === 0,
   );
-  const isFirst = (set: XmlElement): boolean => attribute(set, "id") === "cib-bootstrap-options";
   let found: string | null = null;
-  for (const set of [...sets.filter(isFirst), ...sets.filter((one) => !isFirst(one))]) {
+  for (const set of sets) {
     const value = readNvpairs(set).get(name) ?? null;
     // `#default` cancels the value from a higher-precedence set (scheduler rule 1-state B3)
     if (value?.toLowerCase() === "#default") found = null;
     else found ??= value;
   }
   return found;
+}
+
+/** Like `setsByPrecedence`, but among properties, `cib-bootstrap-options` always comes first. */
+export function rankedSets(sets: readonly XmlElement[], kind: string): readonly XmlElement[] {
+  const ranked = setsByPrecedence(makeElement("owner", {}, sets), kind);
+  const isFirst = (set: XmlElement): boolean =>
+    kind === "cluster_property_set" && attribute(set, "id") === "cib-bootstrap-options";
+  return [...ranked.filter(isFirst), ...ranked.filter((set) => !isFirst(set))];
 }

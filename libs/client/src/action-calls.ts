@@ -1,5 +1,5 @@
 /** Changes of the cluster, with or without a preview. action_service.proto describes each field. */
-import { type NodeName, type ResourceId, stopWaitSeconds } from "@quorate/core";
+import { QuorateError, type NodeName, type ResourceId, stopWaitSeconds } from "@quorate/core";
 import { unaryCall } from "@quorate/runtime/rpc";
 import {
   type ActionProto,
@@ -32,8 +32,10 @@ export interface ApplyRequest {
   readonly name?: string;
   readonly prune?: boolean;
   readonly allowRestart?: boolean;
-  /** Accepts a text that gives two resources one disk. */
+  /** Accepts likely mistakes, such as an unknown parameter or a shared disk. */
   readonly force?: boolean;
+  /** Also resets the properties, node attributes and operations that the text omits. */
+  readonly exact?: boolean;
   readonly dryRun?: boolean;
   readonly expected?: CibVersion;
   readonly reviewed?: CibVersion;
@@ -130,12 +132,17 @@ export function actionCalls(client: ActionServiceClient, limits: CallLimits): Ac
       };
       const request = { ...rest, ...versions, prune, allowRestart, dryRun, waitSeconds };
       const totalMs = limitMs + (prune && !dryRun ? 1_000 * waitSeconds : 0);
-      const { base, version, ...result } = await unaryCall(
+      const { base, version, exact, ...result } = await unaryCall(
         client,
         "applyConfiguration",
         request,
         totalMs,
       );
+      if (rest.exact === true && exact !== true)
+        throw new QuorateError(
+          "QUORATE_UNSAFE",
+          "this node has ignored `exact`, which needs 0.8.0",
+        );
       return {
         ...result,
         base: cibVersionFromProto(base),

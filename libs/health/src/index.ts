@@ -119,4 +119,5 @@ export type { Prerequisite } from "./preflight/prerequisites.ts";
 export { isLargeCluster } from "./large-cluster.ts";
 export { holdFinding, isHeldByUser, isHold } from "./rules/hold-findings.ts";
 export { powerLossFindings, unfencedWithoutPower } from "./rules/power-loss.ts";
-export { doubleMountWarnings, doubleMounts } from "./double-mounts/double-mounts.ts";
+export { changeConflicts, conflictWarnings } from "./change-conflicts.ts";
+export { type NodeAddress, nodeAddressIssues } from "./shared-addresses.ts";

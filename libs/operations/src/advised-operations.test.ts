@@ -40,12 +40,10 @@ function applied(before: XmlElement, text: string, mode: ChangeMode = "create"):
   const statement = { kind: "define", element: parseXml(text).value, word: { text, place: null } };
   const changed = changeConfiguration(before, [statement], mode);
   if (!changed.ok) throw new Error(changed.error.issues.map(({ message }) => message).join("\n"));
-  return withAdvisedOperations(
-    before,
-    changed.value,
-    () => ADVICE,
-    new Set([statement.element.attributes.id]),
-  );
+  return withAdvisedOperations(before, changed.value, () => ADVICE, {
+    redefined: new Set([statement.element.attributes.id]),
+    isExact: false,
+  });
 }
 
 const nginx = (id: string, content = ""): string =>

@@ -39,13 +39,17 @@ const ROLES = ["Promoted", "Unpromoted", "Master", "Slave", "Started", "Stopped"
 
 /**
  * Returns the CIB `after`, in which each new resource has the operations that its agent advises. A
- * resource in `redefined` keeps those that it may have got that way, and gains none.
+ * resource in `redefined` keeps those that it may have got that way, and gains none. With `isExact`,
+ * it counts as new.
  */
 export function withAdvisedOperations(
   before: XmlElement,
   after: XmlElement,
   advice: Advice,
-  redefined: ReadonlySet<string | null>,
+  {
+    redefined,
+    isExact,
+  }: { readonly redefined: ReadonlySet<string | null>; readonly isExact: boolean },
 ): XmlElement {
   const configuration = child(after, "configuration");
   const resources = configuration === null ? null : child(configuration, "resources");
@@ -54,9 +58,11 @@ export function withAdvisedOperations(
   const [oldDefaultMs, defaultMs] = [defaultTimeoutMs(before), defaultTimeoutMs(after)];
   const advise = (element: XmlElement): XmlElement => {
     const known = old.get(attribute(element, "id")) ?? null;
-    if (known === element && defaultMs === oldDefaultMs) return element;
+    if (known === element && defaultMs === oldDefaultMs && !isExact) return element;
     if (isDefinition(element)) {
-      if (known === null)
+      const isReset =
+        isExact && redefined.has(attribute(element, "id")) && advice(element) !== null;
+      if (known === null || isReset)
         return withOperations(element, newOperations(element, advice(element) ?? [], defaultMs));
       if (!redefined.has(attribute(element, "id"))) return element;
       const operations = keptOperations(element, known, { advised: advice(element), defaultMs });
@@ -95,7 +101,7 @@ export function changedDefinitions(before: XmlElement, after: XmlElement): reado
   });
 }
 
-function definitionsOf(root: XmlElement): readonly XmlElement[] {
+export function definitionsOf(root: XmlElement): readonly XmlElement[] {
   const resources = child(child(root, "configuration") ?? root, "resources");
   return resources === null ? [] : [...descendants(resources)].filter(isDefinition);
 }

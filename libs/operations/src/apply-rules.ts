@@ -8,7 +8,7 @@ import { someOf, withoutState } from "./keep-state.ts";
 import { keepUnchanged } from "./keep-unchanged.ts";
 import type { Facts } from "./planning.ts";
 import { RESOURCES, allResources } from "./resources.ts";
-import { containersOf, stateOf } from "./state-owners.ts";
+import { stateOf } from "./state-owners.ts";
 import type { Statement } from "./statement.ts";
 
 export interface Replacement {
@@ -39,11 +39,16 @@ export function applyErrors(statements: readonly Statement[], live: XmlElement):
 }
 
 /** Returns a title for each definition that the change deletes. */
-export function removedDefinitions({ before, after }: Replacement): readonly string[] {
+export function removedDefinitions(
+  { before, after }: Replacement,
+  { countsProperties = true }: { readonly countsProperties?: boolean } = {},
+): readonly string[] {
   const counts = new Map<string, number>();
   for (const title of definitionTitles(before)) counts.set(title, (counts.get(title) ?? 0) + 1);
   for (const title of definitionTitles(after)) counts.set(title, (counts.get(title) ?? 0) - 1);
-  return [...counts].flatMap(([title, count]) => (count > 0 ? title : []));
+  return [...counts].flatMap(([title, count]) =>
+    count > 0 && (countsProperties || !title.endsWith(" of crm_config")) ? title : [],
+  );
 }
 
 /** Returns the reasons why the removed resources must stay. */
@@ -96,30 +101,6 @@ export function removalObstacles({ before, after }: Replacement, facts: Facts): 
       "while DRBD bans a copy. Wait for the resync",
     ),
   ];
-}
-
-/** Lists the operators' state, and the properties and node attributes that the text omits. */
-export function keptSettings(
-  statements: readonly Statement[],
-  live: XmlElement,
-): readonly string[] {
-  const named = new Set(
-    definitionsIn(statements).flatMap((one) => {
-      if (one.name === "node") return pairTitles(one, `node ${attribute(one, "uname")}`);
-      return one.name === "cluster_property_set" ? pairTitles(one, "the cluster") : [];
-    }),
-  );
-  const draft = new Draft(live);
-  const state = stateOf(draft);
-  for (const { title } of state) named.add(title);
-  const others = [...containersOf(draft)]
-    .filter(([, { place }]) => place === "node" || place === "property")
-    .flatMap(([key, { element }]) => pairTitles(elementOf(element), key))
-    .filter((title) => !named.has(title));
-  const settings = state
-    .filter(({ owner }) => owner === "operator")
-    .map(({ title, element }) => [title, element.get("value") ?? []].flat().join(": "));
-  return [...settings, ...new Set(others)];
 }
 
 /** True if the configurations differ at most in their state. */

@@ -7,6 +7,7 @@ import {
   children,
   configurationOf,
   descendants,
+  keepMaskedValues,
   withAttribute,
   withCanonicalCase,
   withChildren,
@@ -15,6 +16,7 @@ import {
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import type { DefineIntent } from "./intent.ts";
 import { type OperatorState, keepLiveState } from "./keep-state.ts";
+import { withoutOmittedSettings } from "./omitted-settings.ts";
 import type { Planning } from "./planning.ts";
 import { StatementsRefused } from "./refusal.ts";
 import { ConfigurationDraft } from "./configuration-draft.ts";
@@ -31,10 +33,13 @@ export function defineElements({ draft, warnings }: Planning, intent: DefineInte
   const live = draft.toRoot();
   const changed = changeConfiguration(live, intent.statements, intent.mode);
   if (!changed.ok) throw new StatementsRefused(changed.error);
+  // A mask that matches no value is refused when the change is stored
+  const { element: unmasked } = keepMaskedValues(changed.value, live);
+  const root = intent.isExact ? withoutOmittedSettings(unmasked, intent.statements) : unmasked;
   const kept =
     intent.mode === "create"
-      ? { root: changed.value, warnings: [] }
-      : keepLiveState(live, changed.value, OPERATOR_STATE[intent.mode], explicitNames(intent));
+      ? { root, warnings: [] }
+      : keepLiveState(live, root, OPERATOR_STATE[intent.mode], explicitNames(intent));
   warnings.push(...kept.warnings);
   draft.configuration.replaceChildren(child(kept.root, "configuration")!.children);
 }

@@ -25,8 +25,9 @@ import { CLONES } from "./resources.ts";
 import { propertyNames, updateOtherNames } from "./set-properties.ts";
 import { areEquivalent, referencedIds } from "./element-equivalence.ts";
 import { flattenResources, membersOf, nestResources } from "./flatten-resources.ts";
-import { isPlainSet, withPair, withPairs } from "./merge-nvpairs.ts";
+import { isPlainSet, withPair, withPairs, withPairsEverywhere } from "./merge-nvpairs.ts";
 import { areAlike, supersededSets } from "./ruled-sets.ts";
+import { withWritesInEffect } from "./effective-writes.ts";
 import { setByPath } from "./set-by-path.ts";
 import type { ChangeMode, GroupChange, Token } from "./statement.ts";
 
@@ -88,6 +89,8 @@ export class ConfigurationDraft {
   readonly #defined = new Map<string, Place | null>();
   /** The sets of options that this input has written, by id. */
   readonly #writtenSets = new Set<string | null>();
+  /** By section and name, the ids of the sets to which this input has written a value. */
+  readonly #writtenPairs = new Map<string, Map<string, Set<string | null>>>();
   readonly #supersededSets = new Set<XmlElement>();
   /** The values that this input has put into constraints. */
   readonly #newlyConstrained = new Set<string>();
@@ -189,7 +192,9 @@ export class ConfigurationDraft {
   finish(): XmlElement {
     let result = this.#before;
     for (const [name, entries] of this.#sections) {
-      const settled = entries
+      const written = this.#writtenPairs.get(name);
+      const kind = name === "crm_config" ? "cluster_property_set" : "meta_attributes";
+      const settled = (written === undefined ? entries : withWritesInEffect(entries, kind, written))
         .filter((entry) => !this.#supersededSets.has(entry))
         .map((entry) => this.#settled(name, entry));
       const inside = name === "resources" ? nestResources(settled, this.issues) : settled;
@@ -365,6 +370,20 @@ export class ConfigurationDraft {
       const next = isMerged ? set.children.reduce(withPair, old) : set;
       this.#sections.set(section, entries.with(at, next));
     }
+    if (isPlainSet(set)) this.#noteWrites(section, set);
+  }
+
+  /** A pair without the id of its set has gone to the first set that has its name. */
+  #noteWrites(section: string, set: XmlElement): void {
+    const written = this.#writtenPairs.get(section) ?? new Map<string, Set<string | null>>();
+    this.#writtenPairs.set(section, written);
+    for (const name of readNvpairs(set).keys()) {
+      const home = this.#entries(section).find(
+        (one) => isPlainSet(one) && readNvpairs(one).has(name),
+      );
+      const id = attribute(set, "id") ?? attribute(home ?? set, "id");
+      written.set(name, (written.get(name) ?? new Set()).add(id));
+    }
   }
 
   /** A set without an id replaces its earlier versions, which older releases have piled up. */
@@ -420,6 +439,13 @@ export class ConfigurationDraft {
       sets = isPlainSet(set)
         ? withPairs(sets, set.children, { name: set.name, id: null })
         : [...sets.filter((one) => !earlier.includes(one)), set];
+    }
+    for (const kind of ["instance_attributes", "utilization"]) {
+      const [given, plain] = [node.children, sets].map((all) =>
+        all.filter((set) => set.name === kind && isPlainSet(set)),
+      );
+      // A statement that has several sets is a copy of the node, and means each of them
+      if (given!.length === 1 && plain!.length > 1) sets = withPairsEverywhere(sets, given![0]!);
     }
     this.#sections.set("nodes", nodes.with(at, withChildren(old, sets)));
   }

@@ -1,5 +1,11 @@
 /** A mutable copy of a CIB's configuration, which a plan or one step of a pcs command edits. */
-import { type XmlElement, attribute, configurationOf, withSection } from "@quorate/cib";
+import {
+  type XmlElement,
+  agentPairId,
+  attribute,
+  configurationOf,
+  withSection,
+} from "@quorate/cib";
 import { BEYOND_THIS_NODE, refuse } from "./refusal.ts";
 
 export type Pairs = ReadonlyMap<string, string>;
@@ -126,9 +132,11 @@ export class Draft {
   /** The number of elements, plus one for each id that was generated since. */
   #size: number;
   #visitsLeft: number;
+  readonly #isByAgent: boolean;
 
   /** Searches are refused once they have visited `visitsMax` elements in all. */
-  constructor(root: XmlElement, visitsMax: number = Infinity) {
+  constructor(root: XmlElement, visitsMax: number = Infinity, isByAgent: boolean = false) {
+    this.#isByAgent = isByAgent;
     this.original = root;
     this.configuration = draftOf(configurationOf(root));
     this.#size = visitsMax === Infinity ? 0 : this.configuration.all().length;
@@ -218,7 +226,9 @@ export class Draft {
   }
 
   addPair(set: DraftElement, name: string, value: string): DraftElement {
-    return set.add("nvpair", { id: this.idFor(`${set.id}-${name}`), name, value });
+    const wanted = `${set.id}-${name}`;
+    const id = this.idFor(this.#isByAgent ? agentPairId(wanted) : wanted);
+    return set.add("nvpair", { id, name, value });
   }
 }
 

@@ -99,10 +99,11 @@ export {
   afterMaintenance,
   applyErrors,
   haveSameDefinitions,
-  keptSettings,
   removalObstacles,
   removedDefinitions,
 } from "./apply-rules.ts";
 export type { Replacement } from "./apply-rules.ts";
 export type { KeptState } from "./keep-state.ts";
 export { keepLiveState, overwrittenState, someOf } from "./keep-state.ts";
+export { overriddenWrites } from "./overridden-writes.ts";
+export { keptSettings, omittedProtected } from "./omitted-settings.ts";

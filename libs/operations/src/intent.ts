@@ -243,6 +243,8 @@ export interface DefineIntent {
   readonly kind: "define";
   readonly statements: readonly Statement[];
   readonly mode: ChangeMode;
+  /** With `apply`: also resets the settings and operations that the statements omit. */
+  readonly isExact?: boolean;
 }
 
 /** Leaves out the attributes that are undefined. */

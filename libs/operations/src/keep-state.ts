@@ -1,7 +1,7 @@
 /** Carries the state of the live configuration over into one that replaces it. Pure. */
 import { type XmlElement, configurationOf, withSection } from "@quorate/cib";
 import { completeIds } from "./complete-ids.ts";
-import { Draft, DraftElement, draftOf, elementOf, plainSets } from "./draft.ts";
+import { Draft, DraftElement, draftOf, elementOf, plainPairs, plainSets } from "./draft.ts";
 import { areEquivalent } from "./element-equivalence.ts";
 import { allResources, cloneAround } from "./resources.ts";
 import { SECTIONS, type StateItem, containersOf, stateOf } from "./state-owners.ts";
@@ -48,6 +48,13 @@ export function keepLiveState(
     const { item } = difference;
     const { owner, resources, element } = item;
     if (exemptNames.includes(item.name)) continue;
+    if (item.isRecorded) {
+      const container = containerOf(item);
+      const isNamed =
+        container && plainPairs(container, element.parent!.name, [item.name]).length > 0;
+      if (isNamed === false) carry(difference, container);
+      continue;
+    }
     // The data of a renamed clone is not new
     const described = resources.flatMap(
       (id) => (owner === "agent" ? next.get(id)?.all("primitive") : next.get(id)) ?? [],
@@ -83,7 +90,7 @@ export function overwrittenState(live: XmlElement, wanted: XmlElement): readonly
   const items = differences(new Draft(live), new Draft(wanted)).map(({ item }) => item);
   return listing(
     "this changes what agents have written, so a stale copy may be promoted",
-    items.filter(({ owner }) => owner === "agent"),
+    items.filter(({ owner, isRecorded }) => owner === "agent" && !isRecorded),
   );
 }
 

@@ -38,6 +38,18 @@ export function withPairs(
   return result;
 }
 
+/** Gives the values of `given` to every plain set of its kind that has their names. */
+export function withPairsEverywhere(sets: readonly XmlElement[], given: XmlElement): XmlElement[] {
+  return sets.map((set) => {
+    if (set.name !== given.name || !isPlainSet(set)) return set;
+    const shared = given.children.filter((pair) => pairNamed(set, pair) !== undefined);
+    const values = shared.map(({ attributes: { name = "", value = "" } }) =>
+      makeElement("nvpair", { name, value }),
+    );
+    return values.reduce(withPair, set);
+  });
+}
+
 export function withPair(set: XmlElement, pair: XmlElement): XmlElement {
   const old = pairNamed(set, pair);
   if (old === undefined) return { ...set, children: [...set.children, pair] };

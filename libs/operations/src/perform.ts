@@ -25,7 +25,7 @@ import {
   withoutPlaces,
 } from "@quorate/cib";
 import { type Issue, QuorateError, isQuorateError } from "@quorate/core";
-import { changedDefinitions } from "./advised-operations.ts";
+import { changedDefinitions, definitionsOf } from "./advised-operations.ts";
 import { ChangeRefused, warningOf } from "./change-refused.ts";
 import { changesBetween } from "./describe-changes.ts";
 import type { Intent } from "./intent.ts";
@@ -43,7 +43,7 @@ export interface ChangeRequest {
    * They must work in an emergency, so they run no agent and do not conflict with other changes.
    */
   readonly refuses: "mistakes" | "rejected" | "nothing" | "unchecked";
-  /** Refuses a change that certainly mounts a disk twice, as `mistakes` does anyway. */
+  /** Refuses a change that certainly gives a disk or address two owners, as `mistakes` does anyway. */
   readonly refusesDoubleMounts?: boolean;
   readonly dryRun: boolean;
   readonly planner?: Planner;
@@ -57,8 +57,11 @@ export interface Planner {
 }
 
 export interface Finding extends Issue {
-  /** Present if the warning is a likely mistake in the input, and not just a consequence. */
-  readonly mistake?: "written" | "rejected" | "double-mount";
+  /**
+   * Present if the warning is a likely mistake in the input, and not just a consequence.
+   * `uncertain`: another machine, or a node that joins later, may make it right.
+   */
+  readonly mistake?: "written" | "rejected" | "conflict" | "uncertain";
 }
 
 export interface Prepared extends Plan {
@@ -94,8 +97,8 @@ export interface ChangeHost {
   advise(definitions: readonly XmlElement[], unadvised: () => Plan): Promise<Advice>;
   /** Finds the nodes that cannot be fenced. Routine changes get this check too. */
   fencingWarnings(root: XmlElement): readonly Issue[];
-  /** Finds the disks that a change newly gives to two resources. It takes whole, valid CIBs. */
-  doubleMounts(change: DocumentPair): readonly { message: string; isCertain: boolean }[];
+  /** Finds the disks and addresses that two resources newly share. It takes whole, valid CIBs. */
+  conflicts(change: DocumentPair): readonly { message: string; isCertain: boolean }[];
   /** Returns the problems that the plan introduces. Fails if the user may not make the change. */
   review(before: XmlElement, plan: Plan, dryRun: boolean): Promise<readonly Finding[]>;
   /**
@@ -177,10 +180,10 @@ function prepareUnchecked(before: Cib, request: ChangeRequest, host: ChangeHost)
   const known = new Set(host.fencingWarnings(before.root).map(({ message }) => message));
   const ofFencing = host.fencingWarnings(planned.root).filter(({ message }) => !known.has(message));
   const warnings = [...metaMistakes(planned.pairs), ...planned.warnings];
-  const ofDisks = intents.every(({ kind }) => WITHOUT_DISKS.has(kind))
+  const ofConflicts = intents.every(({ kind }) => WITHOUT_DISKS.has(kind))
     ? []
-    : diskFindings(host, { before: before.root, after: planned.root });
-  const issues = judged([...warnings.map(warningOf), ...ofFencing, ...ofDisks], request);
+    : conflictFindings(host, { before: before.root, after: planned.root });
+  const issues = judged([...warnings.map(warningOf), ...ofFencing, ...ofConflicts], request);
   return { ...planned, before, summary: changesBetween(before.root, planned.root), issues };
 }
 
@@ -188,30 +191,32 @@ function prepareUnchecked(before: Cib, request: ChangeRequest, host: ChangeHost)
 export async function prepareChecked(
   before: Cib,
   request: ChangeRequest,
-  host: Pick<ChangeHost, "factsOf" | "advise" | "review" | "doubleMounts">,
+  host: Pick<ChangeHost, "factsOf" | "advise" | "review" | "conflicts">,
 ): Promise<Prepared> {
   const { intents, dryRun } = request;
   const old = withoutPlaces(before.root);
   const edited = edit(old, intents, host.factsOf(before));
   const unadvised = (): Plan => asDocument(old, plan(edited)).planned;
-  const advice = await host.advise(changedDefinitions(old, edited.root), unadvised);
+  const isExact = intents.some((one) => one.kind === "define" && one.isExact);
+  const definitions = isExact ? definitionsOf(edited.root) : changedDefinitions(old, edited.root);
+  const advice = await host.advise(definitions, unadvised);
   const { planned, summary, notes } = asDocument(old, plan(edited, advice));
   const found: Finding[] = [
     ...notes,
     ...planned.warnings.map(warningOf),
     ...(await host.review(old, planned, dryRun)),
   ];
-  const ofDisks = found.some(isError)
+  const ofConflicts = found.some(isError)
     ? []
-    : diskFindings(host, { before: old, after: planned.root });
-  return { ...planned, before, summary, issues: judged([...found, ...ofDisks], request) };
+    : conflictFindings(host, { before: old, after: planned.root });
+  return { ...planned, before, summary, issues: judged([...found, ...ofConflicts], request) };
 }
 
-function diskFindings(host: Pick<ChangeHost, "doubleMounts">, change: DocumentPair): Finding[] {
+function conflictFindings(host: Pick<ChangeHost, "conflicts">, change: DocumentPair): Finding[] {
   return host
-    .doubleMounts(change)
+    .conflicts(change)
     .map(({ message, isCertain }) =>
-      isCertain ? { ...warningOf(message), mistake: "double-mount" } : warningOf(message),
+      isCertain ? { ...warningOf(message), mistake: "conflict" } : warningOf(message),
     );
 }
 
@@ -223,7 +228,7 @@ function judged(found: readonly Finding[], request: ChangeRequest): readonly Iss
   const { refuses, refusesDoubleMounts = false } = request;
   const isRefused = (mistake: Finding["mistake"]): boolean =>
     (refuses === "mistakes" ? mistake !== undefined : refuses === mistake) ||
-    (refusesDoubleMounts && mistake === "double-mount");
+    (refusesDoubleMounts && mistake === "conflict");
   const issues = found.map(({ mistake, ...issue }): Issue =>
     isRefused(mistake) ? { ...issue, severity: "error" } : issue,
   );

@@ -23,6 +23,7 @@ import { keepUnchanged } from "./keep-unchanged.ts";
 import { clearMoves, moveResource } from "./moves.ts";
 import { narrowChanges } from "./narrow-changes.ts";
 import { setNodeAttributes } from "./node-attributes.ts";
+import { overriddenWrites } from "./overridden-writes.ts";
 import type { Facts, Outcome, Planning } from "./planning.ts";
 import { promotedMonitorWarnings, withPromotedMonitors } from "./promoted-monitor.ts";
 import { releaseMembers } from "./released-members.ts";
@@ -58,7 +59,7 @@ export interface Edit extends Outcome {
 
 /** @throws Refusal, StatementsRefused */
 export function edit(before: XmlElement, intents: readonly Intent[], facts: Facts): Edit {
-  const draft = new Draft(before, facts.visitsMax);
+  const draft = new Draft(before, facts.visitsMax, facts.isByAgent);
   return { ...applyIntents(draft, intents, facts), intents, before, root: draft.toRoot() };
 }
 
@@ -71,7 +72,10 @@ export function plan({ intents, before, root: edited, ...outcome }: Edit, advice
   let root =
     advice === undefined
       ? edited
-      : withAdvisedOperations(before, edited, advice, definedIds(texts));
+      : withAdvisedOperations(before, edited, advice, {
+          redefined: definedIds(texts),
+          isExact: texts.some((one) => one.isExact),
+        });
   // A definition is complete, so applying it again would remove an added monitor
   if (advice !== undefined && texts.length === 0) root = withPromotedMonitors(before, root);
   if (texts.length > 0)
@@ -80,6 +84,7 @@ export function plan({ intents, before, root: edited, ...outcome }: Edit, advice
     ...outcome.warnings,
     ...promotedMonitorWarnings(before, root),
     ...lastFenceDeviceWarnings(before, root),
+    ...overriddenWrites({ before, after: root }),
   ];
   const isNarrow = intents.every(({ kind }) => NARROW.has(kind));
   const changes = isNarrow ? narrowChanges(before, root) : [replacementBy(root)];

@@ -34,6 +34,8 @@ export interface Facts {
   readonly nowMs: number;
   /** Bounds the work of the plan, as the number of elements that its searches may visit. */
   readonly visitsMax?: number;
+  /** True if a resource agent asks for the change. New pairs then record that. */
+  readonly isByAgent?: boolean;
   /** Reads the status section. Called only where needed, because it is costly. */
   state(): {
     readonly resources: readonly InstanceState[];

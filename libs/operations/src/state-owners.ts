@@ -3,7 +3,8 @@
  * them while the cluster runs, so a saved copy of them is out of date.
  * Source: docs/reference/apply.md.
  */
-import { type Draft, type DraftElement, plainSets } from "./draft.ts";
+import { isAgentPair, isTrue } from "@quorate/cib";
+import { type Draft, type DraftElement, plainPairs, plainSets } from "./draft.ts";
 import { allResources } from "./resources.ts";
 
 export type Owner = "agent" | "operator";
@@ -16,6 +17,8 @@ interface Row {
   readonly name: RegExp;
   /** The types of the agents that write it, if the name has no id. */
   readonly agents?: RegExp;
+  /** True if it describes no resource. */
+  readonly isOfNode?: true;
 }
 
 const TABLE: readonly Row[] = [
@@ -33,11 +36,14 @@ const TABLE: readonly Row[] = [
   { owner: "agent", place: "node", name: /^db2hadr_/, agents: /^db2$/ },
   { owner: "agent", place: "node", name: /^(?:hana|lpa)_/, agents: /^SAPHana/ },
   { owner: "agent", place: "property", name: /^hana_(?!.*_filter$)/, agents: /^SAPHana/ },
+  { owner: "agent", place: "node", name: /^#health/, isOfNode: true },
   { owner: "operator", place: "constraint", name: /^cli-/ },
   { owner: "operator", place: "node", name: /^(?:standby|maintenance)$/ },
   { owner: "operator", place: "property", name: /^(?:maintenance-mode|stop-all-resources)$/ },
   { owner: "operator", place: "meta", name: /^(?:target-role|is-managed|maintenance)$/ },
 ];
+
+const GUEST_SIZES = ["cpu", "host_memory", "hv_memory"];
 
 /** A section, node or resource that can contain state. */
 export interface Container {
@@ -58,6 +64,8 @@ export interface StateItem {
   readonly title: string;
   /** The resources that it describes. Empty for the state of a node or of the cluster. */
   readonly resources: readonly string[];
+  /** True if it is state only because an agent has written it. A text that names it overrides it. */
+  readonly isRecorded?: true;
 }
 
 /** The sections that contain state directly, by their keys. */
@@ -99,20 +107,46 @@ export function stateOf(
           .slice(1)
           .filter((id) => ids.has(id))
       : known.filter((one) => agents.test(one.get("type") ?? "")).map(({ id }) => id);
-  return [...containersOf(draft)].flatMap(([within, container]) =>
-    entriesOf(container).flatMap((element): StateItem[] => {
-      const name = element.get("name") ?? element.id;
-      const row = TABLE.find((one) => one.place === container.place && one.name.test(name));
-      if (row === undefined) return [];
-      const item = { owner: row.owner, element, name, within, title: `${name} of ${within}` };
-      if (container.set === null)
-        return [{ ...item, title: `constraint ${name}`, resources: [element.get("rsc") ?? ""] }];
-      if (row.owner === "operator")
-        return [{ ...item, resources: ids.has(within) ? [within] : [] }];
-      const resources = writersOf(row, name);
-      return resources.length === 0 ? [] : [{ ...item, resources }];
-    }),
-  );
+  const listed = (within: string, container: Container, element: DraftElement): StateItem[] => {
+    const name = element.get("name") ?? element.id;
+    const row = TABLE.find((one) => one.place === container.place && one.name.test(name));
+    if (row === undefined) return [];
+    const item = { owner: row.owner, element, name, within, title: `${name} of ${within}` };
+    if (container.set === null)
+      return [{ ...item, title: `constraint ${name}`, resources: [element.get("rsc") ?? ""] }];
+    if (row.owner === "operator" || row.isOfNode)
+      return [{ ...item, resources: ids.has(within) ? [within] : [] }];
+    const resources = writersOf(row, name);
+    return resources.length === 0 ? [] : [{ ...item, resources }];
+  };
+  return [...containersOf(draft)].flatMap(([within, container]) => {
+    const items = entriesOf(container).flatMap((element) => listed(within, container, element));
+    const recorded = recordedIn(container)
+      .filter((pair) => !items.some(({ element }) => element === pair))
+      .map((element): StateItem => {
+        const name = element.get("name") ?? "";
+        const title = `${name} in ${element.parent!.name} of ${within}`;
+        return { owner: "agent", element, name, within, title, resources: [], isRecorded: true };
+      });
+    return [...items, ...recorded];
+  });
+}
+
+/** Before 0.8.0, nothing recorded that `VirtualDomain` had written a guest's size. */
+function recordedIn({ element }: Container): readonly DraftElement[] {
+  const isGuest = element.get("type") === "VirtualDomain";
+  const isAutomatic = (size: string): boolean =>
+    plainPairs(element, "instance_attributes", [`autoset_utilization_${size}`]).every((one) =>
+      isTrue(one.get("value") ?? null),
+    );
+  return element.children
+    .flatMap((set) => (set.children.some(({ name }) => name === "rule") ? [] : set.children))
+    .filter((pair) => {
+      if (pair.name !== "nvpair") return false;
+      const name = pair.get("name") ?? "";
+      const isSize = isGuest && pair.parent!.name === "utilization" && GUEST_SIZES.includes(name);
+      return (isSize && isAutomatic(name)) || isAgentPair({ id: pair.id, name });
+    });
 }
 
 function entriesOf({ element, set }: Container): readonly DraftElement[] {

@@ -2,7 +2,13 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { QuorateError, STONITH_PLUGIN_DIRECTORIES } from "@quorate/core";
-import { CMAPCTL, CMAPCTL_REMEDY, isSbd, needsCmapctl } from "@quorate/fencing-gateway";
+import {
+  SECRETS_DIRECTORY,
+  CMAPCTL,
+  CMAPCTL_REMEDY,
+  isSbd,
+  needsCmapctl,
+} from "@quorate/fencing-gateway";
 import { runProcess } from "@quorate/runtime";
 import { driveApcMenu } from "./apc/apc-pdu-ssh-driver.ts";
 import { createApcPduSnmp } from "./apc/apc-pdu-snmp.ts";
@@ -18,7 +24,6 @@ import { withSecretFiles } from "./secrets.ts";
 import { createSshDevice } from "./ssh/ssh-device.ts";
 
 const SECRET_SCRIPT_MS = 5_000;
-const SECRETS = "/etc/quorate/secrets";
 
 export function createAdapters(options: {
   readonly agentDirectories: readonly string[];
@@ -62,7 +67,10 @@ export function createAdapters(options: {
     },
   };
   const { CREDENTIALS_DIRECTORY: credentials } = process.env;
-  return withSecretFiles(all, [...(credentials === undefined ? [] : [credentials]), SECRETS]);
+  return withSecretFiles(all, [
+    ...(credentials === undefined ? [] : [credentials]),
+    SECRETS_DIRECTORY,
+  ]);
 }
 
 /** Runs a password script and returns the first line of its output. */

@@ -6,10 +6,9 @@
  */
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
+import { type DeviceResult, type DeviceRun, secretNameIn } from "@quorate/fencing-gateway";
 import type { DeviceAdapter } from "./device-adapter.ts";
 
-const REFERENCE = /^secret:(.*)$/s;
 const NAME = /^[A-Za-z0-9][\w.-]{0,63}$/;
 const FOR_OTHERS = 0o077;
 
@@ -25,8 +24,8 @@ export function withSecretFiles(
     async run(run, signal) {
       const secrets = new Map<string, string>();
       for (const [parameter, value] of Object.entries(run.device.parameters)) {
-        const name = REFERENCE.exec(value)?.[1];
-        if (name === undefined) continue;
+        const name = secretNameIn(value);
+        if (name === null) continue;
         const secret = await readSecret(name, directories);
         if (!secret.ok) return { kind: "failed", detail: `${parameter}: ${secret.why}` };
         secrets.set(parameter, secret.value);

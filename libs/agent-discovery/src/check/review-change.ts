@@ -3,28 +3,38 @@ import {
   type XmlElement,
   attribute,
   changedResources,
+  clusterValue,
   defaultTimeoutMs,
   definitionsOf,
   descendants,
-  findResource,
+  effectiveMeta,
+  memoized,
+  isTrue,
+  makeCib,
+  namesUnknownNode,
   plainParameters,
   resourcesOf,
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
+import { type NodeAddress, nodeAddressIssues } from "@quorate/health";
 import { type Finding, changedDefinitions, warningOf } from "@quorate/operations";
+import { readState } from "@quorate/scheduler";
 import { askAgents } from "../agent-metadata.ts";
 import { pvfs2Warnings } from "../pvfs2-warnings.ts";
 import { programWarnings } from "../required-programs.ts";
 import { setupWarnings } from "../setup-warnings.ts";
 import { unitWarnings } from "../unit-warnings.ts";
-import { type ValidationOptions, refusals } from "../validate-parameters.ts";
+import { type ValidationOptions, hasExclusiveNodes, refusals } from "../validate-parameters.ts";
 import { type CheckEnvironment, checkCib } from "./check-cib.ts";
+import { fenceDeviceWarnings } from "./fence-device-warnings.ts";
+import { missingDevices } from "./missing-devices.ts";
 
 export interface ReviewedChange extends ValidationOptions {
   readonly before: XmlElement;
   readonly after: XmlElement;
   /** False for a CIB file, which may be meant for other machines. */
   readonly isLive: boolean;
+  readonly nodeAddresses?: readonly NodeAddress[];
 }
 
 /** With `validates`, the agents validate the parameters that have changed. */
@@ -39,26 +49,97 @@ export async function reviewChange(
   const { silent } = await askAgents(environment, changedDefinitions(before, after));
   // A resource with wrong parameters can still be stopped or unmanaged
   const validated = (validates ? changedResources(before, after) : []).filter((one) => {
-    const old = findResource(before, attribute(one, "id") ?? "");
+    const old = resourceNamed(before, idOf(one));
     return old === null || parametersOf(before, old) !== parametersOf(after, one);
   });
-  const { wrong, doubtful, unchecked } = await refusals(environment, after, validated, change);
-  return [
+  // A mistake in an existing resource can stop a service, so those are checked first
+  const isNew = (one: XmlElement): number => Number(resourceNamed(before, idOf(one)) === null);
+  const ranked = validated.toSorted((a, b) => isNew(a) - isNew(b));
+  const { wrong, doubtful, unchecked } = await refusals(environment, after, ranked, change);
+  const doubts = await Promise.all(doubtful.map((one) => judgeDoubt(environment, change, one)));
+  const findings: readonly Finding[] = [
     ...found,
-    ...silent.map((name) => asMistake(noMetadataWarning(name))),
+    ...silent.map((name) => asUncertain(noMetadataWarning(name))),
     ...missingMonitorWarnings(before, after),
     ...wrong.map((issue): Finding => ({ ...issue, mistake: "rejected" })),
-    ...doubtful,
+    ...doubts,
     ...unchecked,
   ];
+  return findings.map(({ mistake, ...issue }) =>
+    mistake === undefined || isCreatedIdle(subjectOf(issue), change)
+      ? issue
+      : { ...issue, mistake },
+  );
+}
+
+/** A complaint may depend on the machine. It does not if that machine accepts the present values. */
+async function judgeDoubt(
+  environment: CheckEnvironment,
+  change: ReviewedChange,
+  issue: Issue,
+): Promise<Finding> {
+  const old = resourceNamed(change.before, subjectOf(issue));
+  if (old === null || !interruptsService(issue, change, environment)) return issue;
+  const complaints = await refusals(environment, change.before, [old], change);
+  return Object.values(complaints).flat().length === 0 ? asMistake(issue) : issue;
+}
+
+/** False also if the resource is confined to some nodes, because this machine then proves nothing. */
+function interruptsService(issue: Issue, change: ReviewedChange, clock: CheckEnvironment): boolean {
+  if (!RUNNING.has(change.before)) {
+    const { resources } = readState(makeCib(change.before), clock.wallMs());
+    const ids = resources.flatMap(({ configId, runningOn }) =>
+      runningOn.length > 0 ? configId : [],
+    );
+    RUNNING.set(change.before, new Set(ids));
+  }
+  const id = subjectOf(issue);
+  const isRunning = RUNNING.get(change.before)!.has(id);
+  return isRunning && !isIdle(id, change.after) && !hasExclusiveNodes(change.after, id);
+}
+
+/** The running primitives of each CIB. */
+const RUNNING = new WeakMap<XmlElement, ReadonlySet<string>>();
+
+/** Its agent, disk or configuration file may be meant to arrive later. */
+function isCreatedIdle(id: string, { before, after }: ReviewedChange): boolean {
+  return (
+    resourceNamed(before, id) === null && resourceNamed(after, id) !== null && isIdle(id, after)
+  );
+}
+
+/** True if the resource is disabled, or the cluster may not act on it. */
+function isIdle(id: string, root: XmlElement): boolean {
+  const cib = makeCib(root);
+  return (
+    effectiveMeta(cib, id, "target-role")?.toLowerCase() === "stopped" ||
+    isTrue(effectiveMeta(cib, id, "maintenance")) ||
+    clusterValue(cib, "maintenance-mode")
+  );
+}
+
+/** The issues of a resource begin with its id. */
+function subjectOf({ message }: Issue): string {
+  return /^([^\s:]+): /.exec(message)?.[1] ?? "";
+}
+
+function resourceNamed(root: XmlElement, id: string): XmlElement | null {
+  return resourcesById(root).get(id) ?? null;
+}
+
+const resourcesById = memoized((root) => new Map(resourcesOf(root).map((one) => [idOf(one), one])));
+
+function idOf(element: XmlElement): string {
+  return attribute(element, "id") ?? "";
 }
 
 /** Returns the issues of `quorate cib verify` that the change adds. `listsOld` adds the others. */
 export async function introducedIssues(
   environment: CheckEnvironment,
-  { before, after, isLive, mayWrite }: ReviewedChange,
+  change: ReviewedChange,
   { listsOld = false }: { readonly listsOld?: boolean } = {},
 ): Promise<readonly Finding[]> {
+  const { before, after, isLive, mayWrite, nodeAddresses = [] } = change;
   const changed = changedResources(before, after);
   // A cluster may have hundreds of resources, so only the affected agents are asked
   const isGlobal = defaultTimeoutMs(before) !== defaultTimeoutMs(after);
@@ -68,11 +149,15 @@ export async function introducedIssues(
   const added = newAmong(issues, old);
   const mistakes = new Set(written.filter((issue) => added.has(issue)));
   const ofMachine = isLive ? changed : [];
+  const devices = isLive ? await missingDevices(environment, change) : [];
   return [
     ...issues
       .filter((issue) => listsOld || added.has(issue))
-      .map((issue) => (mistakes.has(issue) ? asMistake(issue) : issue)),
-    ...(await programWarnings(environment, after, ofMachine, { mayWrite })).map(asMistake),
+      .map((issue) => (mistakes.has(issue) ? asWritten(issue) : issue)),
+    ...nodeAddressIssues(change, nodeAddresses).map(asMistake),
+    ...devices.map((one) => (interruptsService(one, change, environment) ? asMistake(one) : one)),
+    ...(await fenceDeviceWarnings(environment, change)),
+    ...(await programWarnings(environment, after, ofMachine, { mayWrite })).map(asUncertain),
     ...(await unitWarnings(environment, after, ofMachine)),
     ...(await setupWarnings(environment, after, ofMachine)),
     ...(await pvfs2Warnings(environment, { before, after, isLive })),
@@ -89,6 +174,14 @@ function newAmong(issues: readonly Issue[], old: readonly Issue[]): ReadonlySet<
 
 function asMistake(issue: Issue): Finding {
   return { ...issue, mistake: "written" };
+}
+
+function asUncertain(issue: Issue): Finding {
+  return { ...issue, mistake: "uncertain" };
+}
+
+function asWritten(issue: Issue): Finding {
+  return namesUnknownNode(issue) ? asUncertain(issue) : asMistake(issue);
 }
 
 function parametersOf(root: XmlElement, resource: XmlElement): string {

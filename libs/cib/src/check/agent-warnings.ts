@@ -140,9 +140,11 @@ function parameterWarnings(
     if (!isKnown && !unknown.has(name)) unknown.set(name, pair);
     const parameter = parameters.find((one) => one.name === name);
     const value = attribute(pair, "value") ?? "";
-    const expected = parameter === undefined ? null : expectedValue(parameter, value);
+    if (parameter === undefined) continue;
+    const isBlank = isNeeded(parameter) && attribute(pair, "value")?.trim() === "";
+    const expected = isBlank ? "a value" : expectedValue(parameter, value);
     if (expected === null) continue;
-    const { secrets } = maskValue(name, value, { isPrivate: parameter?.private === true });
+    const { secrets } = maskValue(name, value, { isPrivate: parameter.private === true });
     const shown = secrets.length > 0 ? "..." : JSON.stringify(value.slice(0, VALUE_SHOWN));
     const issue = warning(
       resource,
@@ -170,6 +172,10 @@ function parameterWarnings(
   return [...found, warning(resource, `${agent} needs ${what} ${missing.join(", ")}`)];
 }
 
+function isNeeded(parameter: KnownParameter): boolean {
+  return parameter.required && !parameter.deprecated && (parameter.default ?? "") === "";
+}
+
 function pairsOf(set: XmlElement): readonly XmlElement[] {
   return children(set, "nvpair");
 }
@@ -184,9 +190,7 @@ function missingNames(
   resource: XmlElement,
   parameters: readonly KnownParameter[],
 ): readonly string[] {
-  const required = parameters.filter(
-    (one) => one.required && !one.deprecated && (one.default ?? "") === "",
-  );
+  const required = parameters.filter(isNeeded);
   if (required.length === 0) return [];
   const given = givenNames(root, resource);
   if (given === null) return [];

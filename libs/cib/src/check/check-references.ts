@@ -9,6 +9,8 @@ import { attribute } from "../xml/element.ts";
 import type { IssueList, Position } from "./issue-list.ts";
 import { pathOf } from "./issue-list.ts";
 
+const UNKNOWN_NODE = "is not known (yet)";
+
 /**
  * Roles that exist without an `acl_role` element. They are defined in built-in-roles.ts of
  * `@quorate/access`.
@@ -168,7 +170,11 @@ function checkOthers(
 
 function checkNode(name: string | null, known: Definitions, warn: (message: string) => void): void {
   if (name !== null && known.nodes.size > 0 && !known.nodes.has(name.toLowerCase()))
-    warn(`node "${name}" is not known (yet)`);
+    warn(`node "${name}" ${UNKNOWN_NODE}`);
+}
+
+export function namesUnknownNode({ message }: { readonly message: string }): boolean {
+  return message.endsWith(UNKNOWN_NODE);
 }
 
 function placeText(element: XmlElement): string {

@@ -2,7 +2,7 @@
  * Handles XML that was read with its secrets masked and is written back. The mask is never stored:
  * a masked value keeps the current value, or the write is refused. Pure.
  */
-import { type Issue, SECRET_MASK, maskValue } from "@quorate/core";
+import { type Issue, SECRET_MASK, isSecretName, maskValue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
 import { attribute, withAttribute, withChildren } from "../xml/element.ts";
 import { VALUE_ATTRIBUTES } from "./mask-secrets.ts";
@@ -27,7 +27,7 @@ export function keepMaskedValues(element: XmlElement, current: XmlElement | null
     const key = keyOf(own, parentKey);
     let kept = own;
     for (const name of VALUE_ATTRIBUTES) {
-      if (!isMasked(attribute(own, name) ?? "")) continue;
+      if (!isMasked(attribute(own, name) ?? "") && !hasOnlyStars(own, name)) continue;
       index ??= current === null ? new Map() : indexElements(current);
       const value = currentValue(own, index.get(key), name);
       if (value === null) issues.push(maskIssue(own, name));
@@ -50,6 +50,13 @@ export function isMasked(value: string): boolean {
   const probe = "0aZ9probe";
   const { secrets } = maskValue("", value.replaceAll(SECRET_MASK, probe), { isWebhook: true });
   return value === SECRET_MASK || secrets.some((secret) => secret.includes(probe));
+}
+
+/** Other programs mask a secret with another number of stars, such as crmsh with six. */
+function hasOnlyStars(element: XmlElement, key: string): boolean {
+  return (
+    /^\*{3,}$/.test(attribute(element, key) ?? "") && isSecretName(attribute(element, "name") ?? "")
+  );
 }
 
 /** Indexes the configuration by type and id. An element without an id is keyed by its parent. */
@@ -79,6 +86,7 @@ function currentValue(
   if (current === undefined || value === null) return null;
   const name = attribute(current, "name");
   if ((attribute(masked, "name") ?? name) !== name) return null;
+  if (hasOnlyStars(masked, key)) return value;
   const forms = [{ isPrivate: true }, { isWebhook: true }, {}].map(
     (context) => maskValue(name ?? "", value, context).text,
   );
@@ -92,7 +100,7 @@ function maskIssue(element: XmlElement, key: string): Issue {
     path: id === null ? element.name : `${element.name}[@id='${id}']`,
     place: element.place,
     message:
-      `${attribute(element, "name") ?? key} contains the mask ${SECRET_MASK} instead of a secret, ` +
+      `${attribute(element, "name") ?? key} contains the mask ${hasOnlyStars(element, key) ? attribute(element, key) : SECRET_MASK} instead of a secret, ` +
       "and the cluster has no matching value to keep. Give the real value",
   };
 }

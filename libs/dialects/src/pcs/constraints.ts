@@ -28,5 +28,5 @@ export function checkDuplicate(
   const key = JSON.stringify(keyOf(constraint));
   const others = call.draft.section("constraints").named(constraint.name);
   const twin = others.find((one) => one !== constraint && JSON.stringify(keyOf(one)) === key);
-  if (twin !== undefined) call.unlessForced(`the constraint ${twin.id} already says that`);
+  if (twin !== undefined) call.unlessForced(`a duplicate constraint already exists: ${twin.id}`);
 }

@@ -11,15 +11,10 @@ import {
   resourcesOf,
 } from "@quorate/cib";
 import { type PermittedNodes, groupedBy, permittedNodes, readState } from "@quorate/scheduler";
+import type { ChangeConflict } from "../change-conflict.ts";
 import { type Mount, configuredMounts } from "./configured-mounts.ts";
 import { type Conflict, conflictText } from "./conflict-text.ts";
 import { type PlacedMount, type RivalOf, certainRivals, possibleRivals } from "./rival-mounts.ts";
-
-export interface DoubleMount {
-  readonly message: string;
-  /** False if a resource is disabled, or if only the machines can tell. */
-  readonly isCertain: boolean;
-}
 
 /** The mounts of the disks in question, before and after the change. */
 interface Versions {
@@ -30,7 +25,7 @@ interface Versions {
 const FINDINGS_MAX = 10;
 
 /** Returns the certain findings first. `after` must be a valid CIB. */
-export function doubleMounts(change: DocumentPair, nowMs: number): readonly DoubleMount[] {
+export function doubleMounts(change: DocumentPair, nowMs: number): readonly ChangeConflict[] {
   const versions = contestedMounts(change, nowMs);
   if (versions === null) return [];
   const conflicts = [
@@ -50,11 +45,6 @@ export function doubleMounts(change: DocumentPair, nowMs: number): readonly Doub
   if (all.length <= FINDINGS_MAX) return findings;
   const message = `${all.length - FINDINGS_MAX} more resources may mount a disk twice`;
   return [...findings, { message, isCertain: false }];
-}
-
-/** For the commands that refuse none of the findings. */
-export function doubleMountWarnings(change: DocumentPair, nowMs: number): readonly string[] {
-  return doubleMounts(change, nowMs).map(({ message }) => message);
 }
 
 /** Returns null in the usual case that each disk has one resource, and reads no constraint then. */

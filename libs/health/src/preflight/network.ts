@@ -9,6 +9,11 @@ export function isSameAddress(one: string, other: string): boolean {
   return isInNetwork(one, { address: other, prefix: 128 });
 }
 
+/** Returns one text for all spellings of an address, or null if `text` is no address. */
+export function addressKey(text: string): string | null {
+  return bitsOf(text);
+}
+
 /** Whether `address` can be reached in this network without a router. */
 export function isInNetwork(address: string, { address: base, prefix }: Network): boolean {
   const [a, b] = [bitsOf(address), bitsOf(base)];

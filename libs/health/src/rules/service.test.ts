@@ -367,6 +367,15 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     want: [STOPPED],
   },
   {
+    name: "its only constraint in an opt-in cluster names an unknown node",
+    given: {
+      ...WEB,
+      options: option("symmetric-cluster", "false"),
+      constraints: '<rsc_location id="home" rsc="web" node="nn1" score="100"/>',
+    },
+    want: [expect.stringMatching(/^critical resource-stopped: web /)],
+  },
+  {
     name: "its only node is unhealthy",
     given: {
       ...WEB,

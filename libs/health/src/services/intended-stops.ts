@@ -3,7 +3,8 @@
  * A rule on a node attribute, a node's health and the ban of DRBD's handler react to faults. To
  * unmanage a resource stops nothing, so it is no such request either.
  */
-import { PREFER_TAG, type XmlElement, readMeta } from "@quorate/cib";
+import { PREFER_TAG, type XmlElement, parseScore, readMeta } from "@quorate/cib";
+import { isSameNode } from "@quorate/core";
 import {
   type Cluster,
   INFINITY,
@@ -171,7 +172,14 @@ function isExcluded(cluster: Cluster, leaf: Resource, node: Node): boolean {
   const own = locationsOf(cluster, leaf);
   return own.length === 0
     ? leaf.scores.listed().length > 0
-    : own.every((one) => isPlain(cluster, one));
+    : own.every((one) => isPlain(cluster, one) && !admitsUnknownNode(cluster, one));
+}
+
+/** Such a constraint asks for the resource to run, and its node's name is probably mistyped. */
+function admitsUnknownNode({ nodes }: Cluster, { attributes }: XmlElement): boolean {
+  const { node, score = "0" } = attributes;
+  const isUnknown = node !== undefined && !nodes.some(({ name }) => isSameNode(name, node));
+  return isUnknown && parseScore(score) >= 0;
 }
 
 function isRequestedBan(cluster: Cluster, { source, id, score }: ScoreTerm): boolean {

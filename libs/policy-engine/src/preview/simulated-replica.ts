@@ -131,7 +131,9 @@ export function simulatedReplica(
       if (replica.deletions === deletions) return;
     }
     transition();
-    if (decisions.at(-1)!.needsFollowUp) transition();
+    // The DC plans again once a failure is cleared, as after the correction of a parameter
+    const { needsFollowUp, graph } = decisions.at(-1)!;
+    if (needsFollowUp || graph.actions.some(({ task }) => task === "clear_failcount")) transition();
   };
   const settle = (): void => {
     if (index === 0) return;

@@ -59,7 +59,7 @@ export async function applyConfiguration(
   const first = await plan(base, []);
   const { configuration, actions, kept, warnings, obstacles } = first;
   const differences = await differencesOf(parts, base, first);
-  const stores = configuration !== null && !request.dryRun;
+  const stores = (configuration !== null || obstacles.length > 0) && !request.dryRun;
   const waitSeconds = stopWaitSeconds(request.waitSeconds ?? undefined);
   const prepare = async (before: Cib, intents: readonly Intent[]): Promise<Prepared> => {
     // The version would not show that a node has joined
@@ -83,6 +83,7 @@ export async function applyConfiguration(
     kept: [...kept],
     warnings: [...warnings],
     obstacles: [...obstacles],
+    exact: request.exact ?? null,
   };
 }
 
@@ -94,13 +95,19 @@ function requireSameDefinitions(earlier: XmlElement | null, { root }: Cib): void
 }
 
 function planning(
-  { engine, reviewer, config, witnesses }: HostParts,
+  { engine, reviewer, config, witnesses, nodeAddresses }: HostParts,
   { caller }: NodeHost,
   request: Request,
 ): Planning {
   const { text, prune, allowRestart, dryRun } = request;
   const name = request.name ?? "the text";
-  const options = { prune, allowRestart, force: request.force === true, dryRun };
+  const options = {
+    prune,
+    allowRestart,
+    force: request.force === true,
+    exact: request.exact === true,
+    dryRun,
+  };
   const job = { text, name, ...options, caller, agents: agentEnvironment(config) };
   return async (cib, intents) => {
     const { root } = editableInput({ ...engine.replica, cib });
@@ -109,6 +116,7 @@ function planning(
       ...job,
       intents,
       witnesses: witnesses(),
+      nodeAddresses: nodeAddresses(),
     });
     if (planned.configuration === null) return planned;
     return { ...planned, obstacles: [...unfinishedWork(engine.replica), ...planned.obstacles] };

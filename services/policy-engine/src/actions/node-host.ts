@@ -17,7 +17,7 @@ import {
   touchedPart,
 } from "@quorate/cib";
 import { INTERLOCK_LEVEL, QuorateError, SECRET_MASK } from "@quorate/core";
-import { doubleMounts } from "@quorate/health";
+import { type NodeAddress, changeConflicts } from "@quorate/health";
 import type { ChangeHost, LiveCluster } from "@quorate/operations";
 import { type PlannedChange, withoutPrivateAttributes } from "@quorate/policy-engine";
 import type { QuorateConfig } from "@quorate/runtime";
@@ -37,6 +37,7 @@ export interface HostParts extends CibChangerParts {
   readonly config: Pick<QuorateConfig, "node" | "paths">;
   readonly dcWork: LiveCluster["work"];
   readonly witnesses: () => readonly string[];
+  readonly nodeAddresses: () => readonly NodeAddress[];
   /** Identifies the caller. If absent, every caller may change everything. */
   readonly callerOf?: CallerOf;
 }
@@ -136,7 +137,7 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
       );
     },
     fencingWarnings: (root) => fencingWarnings(root, undefined, witnesses()),
-    doubleMounts: (change) => doubleMounts(change, clock.wallMs()),
+    conflicts: (change) => changeConflicts(change, clock.wallMs()),
     async review(before, plan, dryRun) {
       if (plan.changes.length === 0) return [];
       // Agents run with the new parameters, so the caller must be allowed to set them
@@ -154,6 +155,7 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
         xml,
         agents: agentEnvironment(config),
         witnesses: witnesses(),
+        nodeAddresses: parts.nodeAddresses(),
         mayWrite: !dryRun,
       };
       const findings = await reviewer.run("review", cib, job);

@@ -12,10 +12,11 @@ import {
 import { type Issue, QuorateError, SECRET_MASK } from "@quorate/core";
 import { readStatements } from "@quorate/dialects";
 import { fenceableNodes } from "@quorate/fencing-gateway";
-import { doubleMounts } from "@quorate/health";
+import { type NodeAddress, changeConflicts } from "@quorate/health";
 import {
   ChangeRefused,
   type Facts,
+  type Finding,
   type Intent,
   type Prepared,
   type Statement,
@@ -23,6 +24,7 @@ import {
   applyErrors,
   edit,
   keptSettings,
+  omittedProtected,
   prepareChecked,
   removalObstacles,
   removedDefinitions,
@@ -41,10 +43,12 @@ export interface ApplicationJob {
   readonly prune: boolean;
   readonly allowRestart: boolean;
   readonly force: boolean;
+  readonly exact: boolean;
   readonly dryRun: boolean;
   readonly caller: Caller;
   readonly agents: AgentEnvironment;
   readonly witnesses: readonly string[];
+  readonly nodeAddresses: readonly NodeAddress[];
 }
 
 export interface Application {
@@ -76,12 +80,19 @@ export async function planApplication(
   requireValid(applyErrors(statements, cib.root), job);
   let state: ClusterState | undefined;
   const facts = { nowMs, state: () => (state ??= readState(cib, nowMs)) };
-  const prepared = await prepare(cib, statements, { facts, job });
+  const { prepared, mistakes } = await prepare(cib, statements, { facts, job });
   const { summary, root: after } = prepared;
-  const kept = keptSettings(statements, cib.root);
-  const warnings = [...issues, ...prepared.issues].map((issue) => issueText(issue, job));
+  const kept = keptSettings(statements, job.exact ? after : cib.root);
+  const unnamed = about(
+    job.exact ? omittedProtected(statements, cib.root) : [],
+    (settings) => `--exact does not reset ${settings}. Add that to the file as a property`,
+  );
+  const slips = job.force ? [] : mistakes.map((issue) => issueText(issue, job));
+  const warnings = [...issues, ...prepared.issues]
+    .map((issue) => issueText(issue, job))
+    .filter((text) => !slips.includes(text));
   if (summary.length === 0)
-    return { configuration: null, summary, actions: [], kept, warnings, obstacles: [] };
+    return { configuration: null, summary, actions: [], kept, warnings, obstacles: unnamed };
 
   const change = { before: cib.root, after };
   const survivors = survivorsOf(cib.root, after, facts);
@@ -90,9 +101,10 @@ export async function planApplication(
   const predicted = predictApplication({ ...change, after: stored }, nowMs);
   const fenceable = fenceableNodes(after);
   const unfenceable = fenceableNodes(cib.root).filter((node) => !fenceable.includes(node));
-  const disks = doubleMounts(change, nowMs);
+  const disks = changeConflicts(change, nowMs);
   const refused = job.force ? [] : disks.filter(({ isCertain }) => isCertain);
   const obstacles = [
+    ...unnamed,
     ...about(
       unfenceable,
       (nodes) => `${nodes} could no longer be fenced. Add the fence devices to the file`,
@@ -101,9 +113,14 @@ export async function planApplication(
       ? ["you would no longer be an administrator. Add your acl_target to the file"]
       : []),
     ...removalObstacles(change, facts),
-    ...refused.map(({ message }) => `${message}. To accept that, use --force`),
+    ...[...slips.slice(0, ERRORS_MAX), ...refused.map(({ message }) => message)].map(
+      (text) => `${text}${text.endsWith("?") ? "" : "."} To accept that, use --force`,
+    ),
+    ...(slips.length > ERRORS_MAX
+      ? [`there are ${slips.length - ERRORS_MAX} more such mistakes`]
+      : []),
     ...about(
-      job.prune ? [] : removedDefinitions(change),
+      job.prune ? [] : removedDefinitions(change, { countsProperties: !job.exact }),
       (titles) => `the file lacks ${titles}. To delete that, use --prune`,
     ),
     ...about(
@@ -130,31 +147,39 @@ async function prepare(
   cib: Cib,
   statements: readonly Statement[],
   { facts, job }: { readonly facts: Facts; readonly job: ApplicationJob },
-): Promise<Prepared> {
+): Promise<{ readonly prepared: Prepared; readonly mistakes: readonly Finding[] }> {
   const environment = { ...job.agents, witnesses: job.witnesses, wallMs: () => facts.nowMs };
-  const intents = [...job.intents, { kind: "define", statements, mode: "apply" } as const];
+  const intents = [
+    ...job.intents,
+    { kind: "define", statements, mode: "apply", isExact: job.exact } as const,
+  ];
+  let findings: readonly Finding[] = [];
   try {
-    return await prepareChecked(
+    const prepared = await prepareChecked(
       cib,
       { intents, refuses: "nothing", dryRun: job.dryRun },
       {
         factsOf: () => facts,
         advise: async (definitions) => (await askAgents(environment, definitions)).advice,
         // The caller reports these, because a refusal must come with the differences
-        doubleMounts: () => [],
+        conflicts: () => [],
         async review(before, { root: after, changes }, dryRun) {
           if (changes.length === 0) return [];
           for (const { xml } of changes) requireLoadableSize(xml);
           const part = touchedPart({ before, after });
-          return reviewChange(environment, {
+          findings = await reviewChange(environment, {
             ...part,
             isLive: true,
-            validates: false,
+            validates: true,
             mayWrite: !dryRun,
+            nodeAddresses: job.nodeAddresses,
           });
+          return findings;
         },
       },
     );
+    const mistakes = findings.filter(({ mistake = "uncertain" }) => mistake !== "uncertain");
+    return { prepared, mistakes };
   } catch (error) {
     if (error instanceof ChangeRefused || error instanceof StatementsRefused)
       requireValid(error.issues, job);

@@ -23,6 +23,7 @@ import {
   explainWithHolds,
 } from "@quorate/policy-engine";
 import {
+  type NodeAddress,
   type NodeNeed,
   failoverFindings,
   preflightNeeds,
@@ -75,6 +76,7 @@ export interface ReviewJob {
   readonly xml: string;
   readonly agents: AgentEnvironment;
   readonly witnesses: readonly string[];
+  readonly nodeAddresses: readonly NodeAddress[];
 }
 
 export interface Jobs {
@@ -108,13 +110,13 @@ export const JOBS: Jobs = {
   sharedNodes: sharedNodeFindings,
   planRun,
   drillRestarts,
-  async review({ root: before }, nowMs, { xml, agents, witnesses, mayWrite }) {
+  async review({ root: before }, nowMs, { xml, agents, witnesses, ...options }) {
     const { reviewChange } = await import("@quorate/agent-discovery");
     const parsed = parseXml(xml);
     if (!parsed.ok) return parsed.error;
     const after = withSection(before, withoutPlaces(parsed.value));
     const environment = { ...agents, witnesses, wallMs: () => nowMs };
-    return reviewChange(environment, { before, after, isLive: true, validates: true, mayWrite });
+    return reviewChange(environment, { before, after, isLive: true, validates: true, ...options });
   },
   async application(cib, nowMs, job) {
     const { planApplication } = await import("../actions/plan-application.ts");

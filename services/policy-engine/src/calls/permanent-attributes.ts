@@ -62,7 +62,7 @@ export function createPermanentAttributes(options: {
         const id = attribute(pair!, "id") ?? "";
         return change("nodes", serializeXml(makeElement("nvpair", { id })), true);
       }
-      const xml = nodeAttributeXml(root, { node, name, value });
+      const xml = nodeAttributeXml(root, { node, name, value, isByAgent: true });
       return xml === null ? `the CIB has no node ${node}` : change("nodes", xml, false);
     },
   };

@@ -9,7 +9,7 @@ import {
   revertedDocument,
 } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
-import { doubleMountWarnings } from "@quorate/health";
+import { conflictWarnings } from "@quorate/health";
 import { type KeptState, keepLiveState } from "@quorate/operations";
 import { type Replica, configurationAt } from "@quorate/replica";
 import type { AgentSecrets } from "../node/agent-secrets.ts";
@@ -35,11 +35,11 @@ export async function planRevert(
     const message = "this revert changes a secret, which only administrators may do";
     throw new QuorateError("QUORATE_FORBIDDEN", message);
   }
-  const ofDisks = doubleMountWarnings({ before: cib.root, after: document }, nowMs);
+  const ofConflicts = conflictWarnings({ before: cib.root, after: document }, nowMs);
   return {
     document: await masked(document, agentSecrets),
     changes,
-    warnings: [...warnings, ...ofDisks],
+    warnings: [...warnings, ...ofConflicts],
   };
 }
 

@@ -10,6 +10,7 @@ import {
   serveRpc,
   serviceAddress,
   runProcess,
+  nodeAddressesOf,
   witnessesOf,
 } from "@quorate/runtime";
 import { CibServiceService, EventServiceService, PolicyServiceService } from "@quorate/wire";
@@ -81,6 +82,10 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   shutdown.on("validation", () => reviewer.close());
   const dcWork = (): ReturnType<typeof askDcWork> => askDcWork({ engine, queries });
   const witnesses = (): readonly string[] => witnessesOf(options.live.present);
+  const nodeAddresses = (): ReturnType<typeof nodeAddressesOf> => {
+    const { nodes, membership } = options.live.present;
+    return nodeAddressesOf({ nodes, links: membership.links });
+  };
   const servicesFor = (callerOf?: CallerOf): RpcService[] => {
     const who = callerOf === undefined ? {} : { callerOf };
     const changing = { config, engine, requests, disk, clock, agentSecrets, reviewer, log, ...who };
@@ -95,8 +100,8 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
     return [
       { definition: PolicyServiceService, implementation: policyService },
       { definition: CibServiceService, implementation: createCibService(changing) },
-      createOperateService({ ...changing, dcWork, witnesses }),
-      createActionService({ ...changing, analyst, dcWork, witnesses }),
+      createOperateService({ ...changing, dcWork, witnesses, nodeAddresses }),
+      createActionService({ ...changing, analyst, dcWork, witnesses, nodeAddresses }),
       createHistoryService(changing),
       createDrillService({ ...changing, analyst }),
       createRollingService({ ...changing, queries, analyst, checkReadiness }),

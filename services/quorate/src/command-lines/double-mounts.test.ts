@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { emptyCib, epochText, parseCib } from "@quorate/cib";
 import { type SimulatedCluster, startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
-import { doubleMounts } from "@quorate/health";
+import { changeConflicts } from "@quorate/health";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 
 const DEPLOY = join(import.meta.dirname, "../../../../deploy");
@@ -233,6 +233,6 @@ test.each(readdirSync(join(DEPLOY, "examples")).filter((name) => /\.(?:crm|xml)$
     const parsed = parseCib(text);
     if (!parsed.ok) cluster.load(text);
     const after = (parsed.ok ? parsed.value.cib : cluster.cib()).root;
-    expect(doubleMounts({ before: emptyCib().root, after }, 0)).toEqual([]);
+    expect(changeConflicts({ before: emptyCib().root, after }, 0)).toEqual([]);
   },
 );

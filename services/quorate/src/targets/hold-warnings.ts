@@ -4,13 +4,14 @@ import type { QuorateClient } from "@quorate/client";
 import type { Finding } from "@quorate/health";
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import { hasNode } from "./planned-by-command.ts";
+import { isRunByAgent } from "./run-by-agent.ts";
 
 const SHOWN_MAX = 5;
 
 /** Call after a change has been stored. Returns the holds that it has reported. */
 export async function warnOfHolds(cli: Cli, client: QuorateClient): Promise<readonly Finding[]> {
   // An agent's operation must not wait for this
-  if (!hasNode(client) || cli.environment.env["OCF_RESOURCE_INSTANCE"] !== undefined) return [];
+  if (!hasNode(client) || isRunByAgent(cli)) return [];
   try {
     const status = await client.status();
     const holds = await fetchHolds(client, status);

@@ -33,10 +33,12 @@ import {
 } from "@quorate/operations";
 import { type ClusterState, readState } from "@quorate/scheduler";
 import { fencingWarnings } from "@quorate/fencing-gateway";
-import { doubleMounts } from "@quorate/health";
+import { changeConflicts } from "@quorate/health";
 import { sleep } from "@quorate/runtime/timer";
 import type { Target } from "./cib-target.ts";
+import { fetchNodeAddresses } from "./node-addresses.ts";
 import { hasNode } from "./planned-by-command.ts";
+import { isRunByAgent } from "./run-by-agent.ts";
 import { warnOfHolds } from "./hold-warnings.ts";
 
 /** With `validates`, the agents of a running cluster validate the parameters that have changed. */
@@ -53,12 +55,13 @@ export function localHost(
     factsOf: (cib) => factsOf(cli, cib),
     advise: async (definitions) => (await askAgents(environment, definitions)).advice,
     fencingWarnings,
-    doubleMounts: (change) => doubleMounts(change, environment.wallMs()),
+    conflicts: (change) => changeConflicts(change, environment.wallMs()),
     async review(before, { root: after, changes }, dryRun) {
       if (isLive) for (const { xml } of changes) requireLoadableSize(xml);
       const part = touchedPart({ before, after });
+      const nodeAddresses = await fetchNodeAddresses(client);
       const change = { ...part, isLive, validates: validates && isLive, mayWrite: !dryRun };
-      const findings = await reviewChange(environment, change);
+      const findings = await reviewChange(environment, { ...change, nodeAddresses });
       if (findings.some((one) => one.severity === "error" || one.mistake !== undefined))
         await refuseIfForbidden(client, after);
       return [...(isLive ? await unknownNodes(client, before, after) : []), ...findings];
@@ -152,7 +155,11 @@ function liveCluster(client: QuorateClient): LiveCluster {
 export function factsOf({ environment }: Cli, cib: Cib): Facts {
   const nowMs = environment.wallMs();
   let state: ClusterState | undefined;
-  return { nowMs, state: () => (state ??= readState(cib, nowMs)) };
+  return {
+    nowMs,
+    isByAgent: isRunByAgent({ environment }),
+    state: () => (state ??= readState(cib, nowMs)),
+  };
 }
 
 async function store(

@@ -45,7 +45,7 @@ function add(call: Call): Plan {
   const target = readTarget(call, targetWord);
   const attributes = { ...target, index: checkedLevel(number), devices: devices.join(",") };
   const twin = draft.items(SECTION).find((one) => matches(one, attributes));
-  if (twin !== undefined) refuse("exists", `the fencing level ${twin.id} already says that`);
+  if (twin !== undefined) refuse("exists", `that fencing level already exists: ${twin.id}`);
   const id = draft.idFor(`fl-${Object.values(target)[0]}-${number}`, given);
   const level = draft.section(SECTION).add("fencing-level", { id, ...attributes });
   for (const problem of problemsOf(call, level)) call.unlessForced(problem);

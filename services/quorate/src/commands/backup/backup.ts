@@ -28,7 +28,7 @@ import {
 import { countText, issueLine } from "@quorate/terminal";
 import { QuorateError, SHARED_SINKS_LEVEL, isMaskedSink } from "@quorate/core";
 import type { Command } from "commander";
-import { doubleMountWarnings } from "@quorate/health";
+import { conflictWarnings } from "@quorate/health";
 import { ATTEMPTS_MAX, changesBetween, keepLiveState } from "@quorate/operations";
 import { checkText } from "@quorate/agent-discovery";
 import { replaceCib } from "../../targets/local-host.ts";
@@ -131,7 +131,7 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
   if (issues.length > 0)
     throw new QuorateError("QUORATE_CIB_INVALID", `${name} lacks secrets; nothing was changed`);
   const change = { before: running.root, after: root };
-  writeWarnings(cli, [...kept.warnings, ...doubleMountWarnings(change, cli.environment.wallMs())]);
+  writeWarnings(cli, [...kept.warnings, ...conflictWarnings(change, cli.environment.wallMs())]);
   const recipients = await planRecipients(cli, { name, text }, status.featureLevel ?? 0);
   const cibChanges = changesBetween(running.root, root);
   const changes = [...cibChanges, ...recipients.changes];

@@ -25,6 +25,7 @@ interface ApplyOptions {
   readonly prune?: boolean;
   readonly allowRestart?: boolean;
   readonly force?: boolean;
+  readonly exact?: boolean;
   readonly ifVersion?: TypedVersion;
   readonly wait: number;
   readonly outputAs?: OutputAs;
@@ -39,8 +40,9 @@ export function addApplyCommand(program: Command, cli: Cli): void {
     .option("--check", "change nothing; exit 2 if the cluster differs from the file")
     .option("--dry-run", "change nothing; fail if the change would be refused")
     .option("--prune", "delete what the file lacks")
+    .option("--exact", "also reset the properties, node attributes and operations that it lacks")
     .option("--allow-restart", "let resources stop, move or be demoted")
-    .option("--force", "let two resources have the same disk")
+    .option("--force", "accept likely mistakes, such as an unknown parameter or a shared disk")
     .option(
       "--if-version <version>",
       "refuse unless this is still the current version",
@@ -85,6 +87,7 @@ async function apply(cli: Cli, file: string, options: ApplyOptions): Promise<num
     prune,
     allowRestart,
     force: options.force === true,
+    ...(options.exact === true && { exact: true }),
     ...guard,
     waitSeconds: options.wait,
     by: cli.environment.user,
@@ -94,7 +97,8 @@ async function apply(cli: Cli, file: string, options: ApplyOptions): Promise<num
   const plan = await send(client, { ...request, dryRun: true });
   const { base, differences, actions, kept, warnings, obstacles } = plan;
   const facts = { base: epochText(base), differences, actions, kept, warnings, obstacles };
-  const drift = differences.length === 0 ? EXIT.ok : EXIT_DRIFT;
+  const isMatch = differences.length + obstacles.length === 0;
+  const drift = isMatch ? EXIT.ok : EXIT_DRIFT;
   const verdict = obstacles.length === 0 ? EXIT.ok : EXIT.unsafe;
   if (dryRun && options.outputAs === "json") {
     cli.printJson(facts);
@@ -103,7 +107,7 @@ async function apply(cli: Cli, file: string, options: ApplyOptions): Promise<num
   }
   cli.note(facts);
   printPlan(cli, plan);
-  if (differences.length === 0) cli.printText(`No changes needed: the cluster matches ${name}`);
+  if (isMatch) cli.printText(`No changes needed: the cluster matches ${name}`);
   else if (check) {
     printList(cli, "Applying it would be refused:", obstacles);
     cli.printText(`Version ${facts.base} of the configuration differs from ${name}`);

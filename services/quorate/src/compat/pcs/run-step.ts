@@ -9,18 +9,20 @@ import {
 } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { type PcsLine, type PcsStep, type PcsStepResult, planPcsStep } from "@quorate/dialects";
-import { doubleMountWarnings } from "@quorate/health";
+import { conflictWarnings } from "@quorate/health";
 import {
   ATTEMPTS_MAX,
   ChangeRefused,
   type Refusal,
   changesBetween,
   enablesTwoNode,
+  overriddenWrites,
 } from "@quorate/operations";
 import { visibleLine } from "@quorate/terminal";
 import { introducedIssues, refusals } from "@quorate/agent-discovery";
 import type { Issue } from "@quorate/core";
 import { ordersDeletions, refuseIfForbidden, replaceCib } from "../../targets/local-host.ts";
+import { fetchNodeAddresses } from "../../targets/node-addresses.ts";
 import { perform } from "../../targets/perform-intents.ts";
 import type { Target } from "../../targets/cib-target.ts";
 import { twoNodeWarnings } from "../../commands/configuration/two-node-warnings.ts";
@@ -81,7 +83,8 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
     // The checks are slow. Repeating them would lose the race against a busy cluster every time
     if (checked === null || !equalElements(checked, configurationOf(root))) {
       const severity = input.line.options.has("--force") ? "warning" : "error";
-      const change = { before, after: root, isLive, mayWrite: isLive };
+      const nodeAddresses = await fetchNodeAddresses(target.client);
+      const change = { before, after: root, isLive, mayWrite: isLive, nodeAddresses };
       const issues = [...(await introducedIssues(cli.environment, change))];
       const validated = plan.validatesAgents === true ? changedResources(before, root) : [];
       const { wrong, doubtful, unchecked } = await refusals(
@@ -97,7 +100,10 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
       for (const issue of issues) say(`${issue.severity}: ${issue.message}`);
       if (isInvalid)
         throw new CommandFailure(EXIT.error, "the change was not made", "QUORATE_CIB_INVALID");
-      for (const text of doubleMountWarnings(change, cli.environment.wallMs()))
+      for (const text of [
+        ...conflictWarnings(change, cli.environment.wallMs()),
+        ...overriddenWrites(change),
+      ])
         say(`warning: ${text}`);
       checked = configurationOf(root);
     }

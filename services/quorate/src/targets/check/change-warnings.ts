@@ -15,10 +15,12 @@ import {
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import type { CibOperation, CibSection } from "@quorate/wire";
-import { doubleMountWarnings } from "@quorate/health";
+import { conflictWarnings, nodeAddressIssues } from "@quorate/health";
 import { overwrittenState, warningOf } from "@quorate/operations";
 import type { Cli } from "@quorate/cli";
 import { askAgents, pvfs2Warnings } from "@quorate/agent-discovery";
+import { fetchNodeAddresses } from "../node-addresses.ts";
+import { isRunByAgent } from "../run-by-agent.ts";
 
 const WITH_RESOURCES: ReadonlySet<CibSection> = new Set(["all", "configuration", "resources"]);
 const WITH_MOUNTS: ReadonlySet<CibSection> = new Set([...WITH_RESOURCES, "rsc_defaults"]);
@@ -39,10 +41,10 @@ export async function changeWarnings(
   operation: CibOperation,
   { checksDisks = true }: { readonly checksDisks?: boolean } = {},
 ): Promise<readonly Issue[]> {
-  const { agentDirectories, env } = cli.environment;
+  const { agentDirectories } = cli.environment;
   // Skip the check if this command was called by a resource agent, because that agent's operation
   // must not wait for other agents.
-  const isByAgent = env["OCF_RESOURCE_INSTANCE"] !== undefined;
+  const isByAgent = isRunByAgent(cli);
   const isAsking = agentDirectories?.length !== 0 && !isByAgent;
   const asksAgents =
     isAsking && operation.kind !== "delete" && WITH_RESOURCES.has(operation.section);
@@ -56,9 +58,9 @@ export async function changeWarnings(
   if (!changed.ok) return []; // the cluster will reject the change and say why
   const [before, after] = [present.root, changed.value.root];
   const ofState = replaces ? overwrittenState(before, after) : [];
-  const ofDisks = mayMount ? doubleMountWarnings({ before, after }, cli.environment.wallMs()) : [];
+  const ofConflicts = mayMount ? conflictWarnings({ before, after }, cli.environment.wallMs()) : [];
   const ofAgents = asksAgents ? await newAgentWarnings(cli, before, after) : [];
-  return [...[...ofState, ...ofDisks].map(warningOf), ...ofAgents];
+  return [...[...ofState, ...ofConflicts].map(warningOf), ...ofAgents];
 }
 
 async function newAgentWarnings(
@@ -73,6 +75,7 @@ async function newAgentWarnings(
   const known = new Set(agentWarnings(before, old, factsOf).map(({ message }) => message));
   return [
     ...agentWarnings(after, resources, factsOf).filter(({ message }) => !known.has(message)),
+    ...nodeAddressIssues({ before, after }, await fetchNodeAddresses(await cli.client())),
     ...(await pvfs2Warnings(cli.environment, { before, after, isLive: true })),
   ];
 }

@@ -22,7 +22,7 @@ import {
   whyNotFenced,
 } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
-import { doubleMountWarnings } from "@quorate/health";
+import { conflictWarnings } from "@quorate/health";
 import { keepLiveState } from "@quorate/operations";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { plannedByCommand } from "../planned-by-command.ts";
@@ -72,9 +72,9 @@ export function inMemoryCluster(
         replica.cib.root,
         revertedDocument(replica.cib, earlier.value),
       );
-      const ofDisks = doubleMountWarnings({ before: replica.cib.root, after: root }, nowMs);
+      const ofConflicts = conflictWarnings({ before: replica.cib.root, after: root }, nowMs);
       const applied = await client.cibApply(replaceOperation(root), by);
-      return { ...applied, changes: [], warnings: [...warnings, ...ofDisks] };
+      return { ...applied, changes: [], warnings: [...warnings, ...ofConflicts] };
     },
     async setAttribute(setting) {
       apply((about) => ({ kind: "attribute", ...about, ...setting }));

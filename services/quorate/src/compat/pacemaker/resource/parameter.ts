@@ -4,7 +4,7 @@
  */
 import { HEARTBEAT_META_NAMES, makeElement } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib, writeWarnings } from "@quorate/cli";
-import { doubleMountWarnings } from "@quorate/health";
+import { conflictWarnings } from "@quorate/health";
 import { Draft, type Plan, type SetKind, attributeValue, metaMistakes } from "@quorate/operations";
 import { issueLine } from "@quorate/terminal";
 import type { ResourceGiven } from "./parsed-flags.ts";
@@ -118,7 +118,7 @@ async function planChange(
   const intent = { kind: "set", resources: [resource], set: named.kind, settings, reach } as const;
   const planned = planIntents(cli, cib, [intent]);
   const change = { before: cib.root, after: planned.root };
-  writeWarnings(cli, doubleMountWarnings(change, cli.environment.wallMs()));
+  writeWarnings(cli, conflictWarnings(change, cli.environment.wallMs()));
   return { resource, planned };
 }
 

@@ -12,6 +12,7 @@ import {
   findById,
   makeElement,
   pairIn,
+  rankedSets,
   serializeXml,
   withChildren,
 } from "@quorate/cib";
@@ -45,9 +46,9 @@ export function inSet(root: XmlElement, place: PairLocation, setId: string): Pai
   return { ...place, owner: withChildren(owner, sets), newSetId: setId };
 }
 
-/** Returns the pairs of all unconditional sets. Sets with a rule are skipped. */
+/** Returns the pairs of all unconditional sets, those that take effect first. */
 export function pairsIn({ owner, kind }: PairLocation): readonly StoredPair[] {
-  return children(owner, kind)
+  return rankedSets(owner.children, kind)
     .filter((set) => child(set, "rule") === null)
     .flatMap((set) => children(set, "nvpair"))
     .map((pair) => ({
@@ -60,10 +61,10 @@ export function pairsIn({ owner, kind }: PairLocation): readonly StoredPair[] {
 export function pairChange(
   root: XmlElement,
   place: PairLocation,
-  { name, value }: { readonly name: string; readonly value: string },
+  setting: Pick<PairSetting, "name" | "value" | "isByAgent">,
 ): CibOperation {
   const { owner, kind, newSetId, section } = place;
-  const set = pairIn(root, owner, { kind, name, value, newSetId });
+  const set = pairIn(root, owner, { ...setting, kind, newSetId });
   const ownId = attribute(owner, "id");
   const xml = makeElement(owner.name, ownId === null ? {} : { id: ownId }, [set]);
   return { kind: "modify", section, xml: serializeXml(xml), allowCreate: true };
@@ -87,26 +88,14 @@ export function nodePlace(
   return { section: "nodes", owner, kind, newSetId };
 }
 
-/**
- * Returns the location of the cluster options. The set cib-bootstrap-options is listed first,
- * because it takes precedence over other sets.
- */
 export function optionPlace(root: XmlElement): PairLocation {
   const config = child(child(root, "configuration") ?? root, "crm_config");
-  const owner = config ?? makeElement("crm_config");
-  const first = owner.children.filter((set) => attribute(set, "id") === BOOTSTRAP);
   return {
     section: "crm_config",
-    owner: first.length === 0 ? owner : withChildren(owner, [...first, ...others(owner)]),
+    owner: config ?? makeElement("crm_config"),
     kind: "cluster_property_set",
-    newSetId: BOOTSTRAP,
+    newSetId: "cib-bootstrap-options",
   };
-}
-
-const BOOTSTRAP = "cib-bootstrap-options";
-
-function others(owner: XmlElement): readonly XmlElement[] {
-  return owner.children.filter((set) => attribute(set, "id") !== BOOTSTRAP);
 }
 
 export function defaultsPlace(

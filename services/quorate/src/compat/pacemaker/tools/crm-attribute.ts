@@ -1,6 +1,7 @@
 /** `crm_attribute`: cluster options, defaults, and permanent attributes of nodes. */
 import {
   type XmlElement,
+  applyOperation,
   attribute,
   configuredNodes,
   incrementOf,
@@ -9,9 +10,9 @@ import {
   makeElement,
   parseScore,
 } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
+import { CommandFailure, EXIT, fetchCib, writeWarnings } from "@quorate/cli";
 import { meansLocalNode } from "@quorate/core";
-import { propertyNames } from "@quorate/operations";
+import { overriddenWrites, propertyNames } from "@quorate/operations";
 import {
   type PairLocation,
   type StoredPair,
@@ -39,6 +40,7 @@ import {
   works,
 } from "../tool.ts";
 import { planIntents, storePlan } from "../../../targets/local-host.ts";
+import { isRunByAgent } from "../../../targets/run-by-agent.ts";
 
 const ADVANCED = "ids are generated automatically; use cibadmin to change an element by id";
 
@@ -183,7 +185,12 @@ async function change(
   if (scope === "crm_config" && (given.value("setName") ?? "") === "")
     return changeProperty(context, place, { root, name, value });
   if (value === null) return removePairs(context, place, name);
-  await client.cibApply(pairChange(root, place, { name, value }), cli.environment.user);
+  const isByAgent = isRunByAgent(cli);
+  const operation = pairChange(root, place, { name, value, isByAgent });
+  await client.cibApply(operation, cli.environment.user);
+  const changed = isByAgent ? null : applyOperation(makeCib(root), operation);
+  if (changed?.ok)
+    writeWarnings(cli, overriddenWrites({ before: root, after: changed.value.root }));
 }
 
 interface Increment extends Pick<Change, "scope" | "node" | "name"> {
@@ -204,7 +211,10 @@ function increment(
     const sum = { name: pair?.name ?? name, value: incremented(present, amount) };
     if (scope === "status")
       return client.setAttribute({ node, ...sum, expectedScore: parseScore(present) });
-    const operation = pairChange(root, placeOf(given, { root, scope, node }), sum);
+    const operation = pairChange(root, placeOf(given, { root, scope, node }), {
+      ...sum,
+      isByAgent: isRunByAgent(cli),
+    });
     await client.cibApply(guard(operation), cli.environment.user);
   });
 }

@@ -14,7 +14,7 @@ import {
   withSection,
 } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib, writeWarnings } from "@quorate/cli";
-import { doubleMountWarnings } from "@quorate/health";
+import { conflictWarnings } from "@quorate/health";
 import { generalFlags } from "../common-flags.ts";
 import { makePatch } from "../diff/make-patch.ts";
 import { shadowFile } from "../../../targets/cib-file/shadow-file.ts";
@@ -161,7 +161,7 @@ async function commit(context: ToolContext, shadow: Shadow): Promise<number> {
   await client.cibApply(operation, cli.environment.user);
   // The cluster has accepted the configuration, so it is valid
   const change = { before: root, after: withSection(root, configurationOf(wanted)) };
-  writeWarnings(cli, doubleMountWarnings(change, cli.environment.wallMs()));
+  writeWarnings(cli, conflictWarnings(change, cli.environment.wallMs()));
   await write(context, shadow, (await fetchCib(client, { latest: true })).root);
   cli.print("Now unset the CIB_shadow variable:\n  unset CIB_shadow");
   return EXIT.ok;
