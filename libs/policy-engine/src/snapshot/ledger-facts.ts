@@ -87,7 +87,7 @@ function activeOnlyOn(
     .filter((id) => holdersOf(ledger, id).every((one) => unclaimed.includes(one.node)));
 }
 
-function successorsOf(replica: DeletionState): readonly Successor[] {
+export function successorsOf(replica: DeletionState): readonly Successor[] {
   if (replica.deletions.length === 0) return [];
   const unprobed = waitingSuccessors(replica);
   return [...new Map([...possibleNewNames(replica), ...unprobed])].map(([id, holders]) => ({

@@ -23,6 +23,8 @@ import {
 } from "../../io/action-to-operation.ts";
 import { diskRuleOf, mountsOf } from "../../resource-state/held-mounts.ts";
 import { isAtSystemShutdown } from "../../node-state/leave-request.ts";
+import type { Successor } from "../../snapshot/facts.ts";
+import { successorsOf } from "../../snapshot/ledger-facts.ts";
 import type { Grants } from "./grants.ts";
 import type { HolderProbes } from "./holder-probes.ts";
 
@@ -47,10 +49,13 @@ export class ActionGate {
   readonly #interlock: Interlock;
   /** The planned probes, stops and demotions, by primitive. */
   readonly #evidence: ReadonlyMap<ResourceId, readonly OperationAction[]>;
+  /** The end of a deleted resource causes a new transition, so these stay valid. */
+  readonly #successors: ReadonlyMap<ResourceId, Successor>;
 
   constructor(options: GateOptions) {
     const { replica, configuration, graph, grants, probes, inProgress } = options;
     this.#options = options;
+    this.#successors = new Map(successorsOf(replica).map((one) => [one.id, one]));
     this.#evidence = Map.groupBy(
       graph.actions
         .filter(isOperation)
@@ -80,7 +85,8 @@ export class ActionGate {
       (one) => one.source !== undefined,
     );
     if (isMigrating && replica.transition < transition) return "ungranted";
-    const refusal = this.#interlock.check(action) ?? this.#checkDisk(action);
+    const refusal =
+      this.#interlock.check(action) ?? this.#checkDisk(action) ?? this.#checkSuccessor(action);
     if (refusal === null) return "allowed";
     // The machine goes down regardless, so only a user that the cluster can stop is awaited
     const mustEnd = isLowering(action) && isAtSystemShutdown(replica.cib, action.node);
@@ -98,6 +104,14 @@ export class ActionGate {
     if (disk === undefined) return null;
     const rule = diskRuleOf(replica, configuration);
     return rule.check({ resource, node, disk }, mountsOf(grants.holders));
+  }
+
+  /** The resource may be a deleted one under a new name, which rule 1 cannot know. */
+  #checkSuccessor(action: OperationAction): Refusal | null {
+    const { task, resource, node } = action;
+    const successor = this.#successors.get(configuredId(resource));
+    if (successor === undefined || gainOf(action) === null) return null;
+    return { rule: successor.rule, task, resource, node, holders: successor.holders };
   }
 
   /** A copy that this transition starts is managed too, so the next one will stop it. */
