@@ -137,16 +137,17 @@ function planOf(draft: Draft): Plan {
     held: [...held],
     postponed: postponedResources(full, graph),
     heldProbes: heldProbes(full, graph),
-    needsFollowUp: fencesUnmanagedCopy(decision),
+    needsFollowUp: fencesRestrictingHistory(decision),
   };
 }
 
-/** The scheduler takes an unmanaged copy for active until its node has been fenced. */
-function fencesUnmanagedCopy({ fencing, state }: Decision): boolean {
+/** The scheduler counts a node's failures and unmanaged copies until that node has been fenced. */
+function fencesRestrictingHistory({ fencing, state }: Decision): boolean {
   const fenced = new Set(fencing.flatMap(({ op, node }) => (op === "on" ? [] : node)));
   if (fenced.size === 0) return false;
   return (
     state.nodes.some(({ name, maintenance }) => maintenance && fenced.has(name)) ||
+    state.failedOperations.some(({ node }) => fenced.has(node)) ||
     state.resources.some(
       ({ managed, blocked, runningOn }) =>
         (!managed || blocked) && runningOn.some((node) => fenced.has(node)),

@@ -358,7 +358,7 @@ export class TransitionController {
     const why = cleared ?? unmonitoredPromotion(run.graph);
     if (why !== null) ports.want(why);
     else if (this.#needsFollowUp && outcome === "complete")
-      ports.want("a node with unmanaged resources was fenced");
+      ports.want("a node with failed or unmanaged resources was fenced");
   }
 
   /**
