@@ -1,4 +1,7 @@
-/** Checks that docs/architecture.md lists the planner's rules and the DC's graph passes as the code does. */
+/**
+ * Checks that docs/architecture.md lists the planner's rules and the DC's graph passes as the code
+ * does.
+ */
 import { expect, test } from "vitest";
 import { GRAPH_PASSES } from "../../libs/policy-engine/src/dc/transition/graph-passes.ts";
 import * as rules from "../../libs/policy-engine/src/planning/rules/all-rules.ts";

@@ -112,8 +112,8 @@ export async function refusals(
     done += batch.length;
   }
   if (done < primitives.length) {
-    const text = `the parameters of ${primitives.length - done} more resources were not checked by their agents`;
-    add("unchecked", `${text}. \`quorate preflight\` checks them all`, null);
+    const count = primitives.length - done;
+    add("unchecked", `the parameters of ${count} more resources were not checked`, null);
   }
   const issuesOf = (kind: keyof Refusals): readonly Issue[] =>
     found.flatMap((one) => (one.kind === kind ? one.issue : []));

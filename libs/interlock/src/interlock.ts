@@ -37,7 +37,9 @@ export interface Facts {
   /** Returns the stops and demotions that were sent, and have no result yet. */
   readonly ending: () => readonly Step[];
   readonly isLost: (node: NodeName) => boolean;
-  /** True if a monitor has found the copy not running, and the step's failure would fence no node. */
+  /**
+   * True if a monitor has found the copy not running, and the step's failure would fence no node.
+   */
   readonly recoversCrash?: (step: Step) => boolean;
 }
 

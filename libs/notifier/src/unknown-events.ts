@@ -1,4 +1,7 @@
-/** Finds the patterns of a recipient's filter that seem to mean an event of the cluster, and match none. */
+/**
+ * Finds the patterns of a recipient's filter that seem to mean an event of the cluster, and match
+ * none.
+ */
 import { similarName } from "@quorate/cib";
 import { eventKinds } from "@quorate/core";
 import { matchesPattern } from "./routing.ts";

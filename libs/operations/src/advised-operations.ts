@@ -39,8 +39,8 @@ const ROLES = ["Promoted", "Unpromoted", "Master", "Slave", "Started", "Stopped"
 
 /**
  * Returns the CIB `after`, in which each new resource has the operations that its agent advises. A
- * resource in `redefined` keeps those that it may have got that way, and gains none. With `isExact`,
- * it counts as new.
+ * resource in `redefined` keeps those that it may have got that way, and gains none. With
+ * `isExact`, it counts as new.
  */
 export function withAdvisedOperations(
   before: XmlElement,

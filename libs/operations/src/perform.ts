@@ -43,7 +43,9 @@ export interface ChangeRequest {
    * They must work in an emergency, so they run no agent and do not conflict with other changes.
    */
   readonly refuses: "mistakes" | "rejected" | "nothing" | "unchecked";
-  /** Refuses a change that certainly gives a disk or address two owners, as `mistakes` does anyway. */
+  /**
+   * Refuses a change that certainly gives a disk or address two owners, as `mistakes` does anyway.
+   */
   readonly refusesDoubleMounts?: boolean;
   readonly dryRun: boolean;
   readonly planner?: Planner;

@@ -64,7 +64,9 @@ export interface StateItem {
   readonly title: string;
   /** The resources that it describes. Empty for the state of a node or of the cluster. */
   readonly resources: readonly string[];
-  /** True if it is state only because an agent has written it. A text that names it overrides it. */
+  /**
+   * True if it is state only because an agent has written it. A text that names it overrides it.
+   */
   readonly isRecorded?: true;
 }
 

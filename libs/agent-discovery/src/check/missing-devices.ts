@@ -1,4 +1,4 @@
-/** Finds the disks that a change names, and that this machine lacks although it has their predecessors. */
+/** Finds each changed `device` that this machine lacks, although it has the previous one. */
 import { access } from "node:fs/promises";
 import { type DocumentPair, attribute, changedResources, makeCib, resourcesOf } from "@quorate/cib";
 import type { Issue } from "@quorate/core";

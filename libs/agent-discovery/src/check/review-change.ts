@@ -72,7 +72,7 @@ export async function reviewChange(
   );
 }
 
-/** A complaint may depend on the machine. It does not if that machine accepts the present values. */
+/** A machine-specific error counts as a mistake if this machine accepts the present values. */
 async function judgeDoubt(
   environment: CheckEnvironment,
   change: ReviewedChange,
@@ -84,7 +84,9 @@ async function judgeDoubt(
   return Object.values(complaints).flat().length === 0 ? asMistake(issue) : issue;
 }
 
-/** False also if the resource is confined to some nodes, because this machine then proves nothing. */
+/**
+ * False also if the resource is confined to some nodes, because this machine then proves nothing.
+ */
 function interruptsService(issue: Issue, change: ReviewedChange, clock: CheckEnvironment): boolean {
   if (!RUNNING.has(change.before)) {
     const { resources } = readState(makeCib(change.before), clock.wallMs());

@@ -95,7 +95,7 @@ function innerEdges(origin: XmlElement): readonly Edge[] {
   ];
 }
 
-/** Of several alternatives, none is certain to be waited for. */
+/** With `require-all=false`, a start need not wait for any particular resource. */
 function orderEdges({
   constraint: origin,
   isSymmetrical,

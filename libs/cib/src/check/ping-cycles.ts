@@ -1,7 +1,7 @@
 /**
  * Finds the ping rules that act on themselves. A ping instance deletes its attribute when it stops.
- * If a rule on that attribute can move or stop something that the ping clone depends on, each of its
- * effects changes the attribute again.
+ * If a rule on that attribute can move or stop something that the ping clone depends on, each of
+ * its effects changes the attribute again.
  */
 import { colocationsOf } from "../constraints/colocations.ts";
 import {

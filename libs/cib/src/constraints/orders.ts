@@ -35,7 +35,7 @@ export interface DependencySide {
   readonly role: ConstraintRole;
 }
 
-/** What a mandatory order demands, whether it is written for the starts or for the stops. */
+/** The dependency that a mandatory order of starts or of stops creates. */
 export interface Dependency {
   readonly order: Order;
   readonly providers: DependencySide;

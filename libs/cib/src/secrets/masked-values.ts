@@ -95,12 +95,13 @@ function currentValue(
 
 function maskIssue(element: XmlElement, key: string): Issue {
   const id = attribute(element, "id");
+  const mask = hasOnlyStars(element, key) ? attribute(element, key) : SECRET_MASK;
   return {
     severity: "error",
     path: id === null ? element.name : `${element.name}[@id='${id}']`,
     place: element.place,
     message:
-      `${attribute(element, "name") ?? key} contains the mask ${hasOnlyStars(element, key) ? attribute(element, key) : SECRET_MASK} instead of a secret, ` +
+      `${attribute(element, "name") ?? key} contains the mask ${mask} instead of a secret, ` +
       "and the cluster has no matching value to keep. Give the real value",
   };
 }

@@ -89,9 +89,9 @@ export class NoQuorumController {
   }
 
   /**
-   * Call at every tick without quorum. `cib` comes from `inputWithoutQuorum`, and `isThisBoot` is true
-   * if it describes the machine's current boot. Returns true if `token` was used for a scheduler
-   * run.
+   * Call at every tick without quorum. `cib` comes from `inputWithoutQuorum`, and `isThisBoot` is
+   * true if it describes the machine's current boot. Returns true if `token` was used for a
+   * scheduler run.
    */
   tick(cib: Cib, token: number, time: Time, isThisBoot = false): boolean {
     const due = this.#hadQuorum || time.nowMs - this.#startedAtMs > this.#config.graceMs;

@@ -17,13 +17,13 @@ import type { Facts, LedgerFacts, LostRole, Place, Successor, UnreachableNode } 
 
 export type LedgerState = DeletionState & Pick<Replica, "featureLevel" | "index" | "notes">;
 
-/** What only the DC knows. */
+/** The DC's local state, which is not replicated. */
 export interface DcView {
   /** The ledger's holders, without the grants that the DC has not sent. */
   readonly holders: readonly Holder[];
   /** The members that do not answer. */
   readonly unresponsive: readonly NodeName[];
-  /** Those of `unresponsive` whose executors have not accepted this DC. */
+  /** The unresponsive members whose executors have not accepted this DC. */
   readonly unclaimed: readonly NodeName[];
 }
 

@@ -27,7 +27,9 @@ export function inputWithoutQuorum(replica: InputState): Cib {
   return withFacts(schedulerInput(replica), NO_LEDGER_FACTS);
 }
 
-/** Returns the input without deleted resources, for a client who reads it or tries changes on it. */
+/**
+ * Returns the input without deleted resources, for a client who reads it or tries changes on it.
+ */
 export function editableInput(replica: InputState, dc: DcView | null = null): Cib {
   const known = withoutFailedLeaving(withoutPrivateAttributes(lastKnownCib(replica)), replica);
   const judged = withPossibleCopies(withRechecks(known, replica.notes.rechecks), replica);

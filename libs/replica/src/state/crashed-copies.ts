@@ -1,6 +1,6 @@
 /**
- * Remembers the holders that a monitor has found not running. The history loses that result when the
- * demotion fails too. Source: docs/internals/interlock.md.
+ * Remembers the holders that a monitor has found not running. The history loses that result when
+ * the demotion fails too. Source: docs/internals/interlock.md.
  */
 import { MANUAL_WORK_LEVEL, type NodeName } from "@quorate/core";
 import { type OperationResult, isFailure, isSameDefinition } from "@quorate/executor";
@@ -14,7 +14,9 @@ type Place = Pick<CrashedCopy, "resource" | "node">;
 
 type Noted = Pick<Replica, "notes" | "featureLevel">;
 
-/** Returns none during an upgrade: an older DC would fence for a stop that has failed under a user. */
+/**
+ * Returns none during an upgrade: an older DC would fence for a stop that has failed under a user.
+ */
 export function crashedCopies({ notes, featureLevel }: Noted): readonly CrashedCopy[] {
   return featureLevel < MANUAL_WORK_LEVEL ? [] : [...notes.crashed.values()];
 }
@@ -24,8 +26,8 @@ export function hasCrashed(replica: Noted, place: Place): boolean {
 }
 
 /**
- * Call for every result that was not cancelled, in the order of the calls. `isClaim` is true for the
- * history of a claimed executor, which repeats earlier results but may lack the monitor's.
+ * Call for every result that was not cancelled, in the order of the calls. `isClaim` is true for
+ * the history of a claimed executor, which repeats earlier results but may lack the monitor's.
  */
 export function noteCrash(
   replica: Replica,

@@ -86,7 +86,9 @@ export function drawHarmlessEpisode(
   return { site: { ...site, constraints }, episode: [...episode, SETTLE_MS, "repair"] };
 }
 
-/** Returns a failure beside a resource that stays in maintenance for longer than its recovery takes. */
+/**
+ * Returns a failure beside a resource that stays in maintenance for longer than its recovery takes.
+ */
 export function drawLongMaintenance(dice: Dice, site: Configured): Episode {
   const at = 1 + dice.below(site.resources.length - 1);
   const user = targetOf(dice, site.resources[at]!);

@@ -46,9 +46,9 @@ export interface GraphPass {
 }
 
 /**
- * The order matters. Holding actions back renumbers them, so it precedes the adoption, which records
- * action ids. The last pass changes `pendingNotifications`, so it runs only for a decision that is
- * not outdated.
+ * The order matters. Holding actions back renumbers them, so it precedes the adoption, which
+ * records action ids. The last pass changes `pendingNotifications`, so it runs only for a decision
+ * that is not outdated.
  */
 export const GRAPH_PASSES: readonly GraphPass[] = [
   {

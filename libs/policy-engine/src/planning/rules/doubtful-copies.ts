@@ -1,5 +1,6 @@
 /**
- * Keeps a copy that is in doubt from costing the confirmed one. Source: docs/internals/interlock.md.
+ * Keeps a copy that is in doubt from costing the confirmed one. Source:
+ * docs/internals/interlock.md.
  */
 import { type Refusal, limitOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";

@@ -1,7 +1,7 @@
 /**
- * Makes the plan obey rule 2 of the interlock: nothing stops under a user on the same node. A managed
- * user is stopped first. A resource under any other user is pinned, unless it has crashed and the
- * user is only ordered after it.
+ * Makes the plan obey rule 2 of the interlock: nothing stops under a user on the same node. A
+ * managed user is stopped first. A resource under any other user is pinned, unless it has crashed
+ * and the user is only ordered after it.
  */
 import { BLOCKS_META } from "@quorate/executor";
 import { areTied, usesOf } from "@quorate/interlock";

@@ -1,4 +1,4 @@
-/** What a rule of the planner gets, and what it returns. A rule never changes its input. */
+/** The input and result types of the planner's rules. A rule never changes its input. */
 import type { Cib, XmlElement } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { Refusal } from "@quorate/interlock";

@@ -24,8 +24,8 @@ interface Situation extends Draft {
 
 /**
  * Bans each start or promotion of a user beside such a copy, so that the user goes to another node.
- * If no other copy serves, the user gains that role nowhere. A service that has outlived the failure
- * of an unmanaged copy can evidently run without it, and may still restart and move.
+ * If no other copy serves, the user gains that role nowhere. A service that has outlived the
+ * failure of an unmanaged copy can evidently run without it, and may still restart and move.
  */
 export function bansBesideFailed(draft: Draft): readonly Restriction[] {
   const gains = gainsIn(draft.decision.graph);

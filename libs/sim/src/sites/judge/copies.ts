@@ -39,7 +39,9 @@ export interface Copy {
   isPhantom: boolean;
   /** The last task that has failed since the last successful stop. */
   failedTask: string | null;
-  /** The role that it had at a recurring monitor's 7, until it is stopped, probed or found running. */
+  /**
+   * The role that it had at a recurring monitor's 7, until it is stopped, probed or found running.
+   */
   crashedAs: Role | null;
   /** True from a failed probe until a later call shows its state. */
   hasFailedProbe: boolean;

@@ -1,6 +1,6 @@
 /**
- * Decides whether anything entitles the cluster to keep a service down that the bare scheduler would
- * run: a rule of the interlock, or a doubt that only a proof or an administrator can end.
+ * Decides whether anything entitles the cluster to keep a service down that the bare scheduler
+ * would run: a rule of the interlock, or a doubt that only a proof or an administrator can end.
  */
 import { type Call, originalName, primitiveOf } from "./call.ts";
 import type { Copy } from "./copies.ts";

@@ -1,6 +1,6 @@
 /**
- * Follows each service through a run. One that is wanted and stays down needs a reason, and an alarm
- * that covers it. docs/internals/simulation.md lists the exceptions.
+ * Follows each service through a run. One that is wanted and stays down needs a reason, and an
+ * alarm that covers it. docs/internals/simulation.md lists the exceptions.
  */
 import { originalName, primitiveOf } from "./call.ts";
 import { type Copy, GAINS, ROLES } from "./copies.ts";
