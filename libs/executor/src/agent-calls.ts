@@ -16,7 +16,7 @@ import {
 } from "./held-definitions.ts";
 import { isProbe } from "./history.ts";
 import { onFailOf } from "./lasting-failure.ts";
-import { RECHECK_META, hasHolder, isRecheck } from "./marks.ts";
+import { AS_RUNNING_META, RECHECK_META, hasHolder, isRecheck } from "./marks.ts";
 import type { Definition, Held, Operation } from "./types.ts";
 
 export interface Conclusion {
@@ -46,9 +46,19 @@ export function* agentCalls(operation: Operation, held: Held): AgentCalls {
     const exitReason = "it may still run under its previous definition";
     return { outcome: { status: "done", rc: OCF_EXIT.error, exitReason }, held };
   }
-  const isHeld = operation.task === "demote" && held[0]?.state === "found";
-  const outcome = yield isHeld ? under(operation, held[0]!) : operation;
+  const outcome = yield singleCall(operation, held);
   return { outcome, held: heldAfter(held, operation, outcome) };
+}
+
+/** Returns the call for an operation that is neither a probe nor a stop. */
+export function singleCall(operation: Operation, [running]: Held): Operation {
+  if (running?.state !== "found") return operation;
+  if (operation.task === "demote") return under(operation, running);
+  const names = operation.meta[AS_RUNNING_META]?.split(" ");
+  if (names === undefined) return operation;
+  const own = Object.entries(operation.parameters).filter(([name]) => names.includes(name));
+  const parameters = { ...running.parameters, ...Object.fromEntries(own) };
+  return under(operation, { agent: running.agent, parameters });
 }
 
 /**

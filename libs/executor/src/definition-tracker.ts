@@ -3,7 +3,7 @@
  * stored in the record of each result, so that every release deletes it with the history.
  */
 import type { ResourceId } from "@quorate/core";
-import { type AgentCalls, agentCalls } from "./agent-calls.ts";
+import { type AgentCalls, agentCalls, singleCall } from "./agent-calls.ts";
 import type { RunOutcome } from "./effect.ts";
 import { hasSucceeded, heldAfter } from "./held-definitions.ts";
 import type { Run } from "./resource-queues.ts";
@@ -31,8 +31,9 @@ export class DefinitionTracker {
 
   /** Begins an attempt of the run. */
   begin(run: Run, operation: Operation): AttemptStep {
-    if (operation.intervalMs > 0) return { call: operation };
-    const calls = agentCalls(operation, this.of(operation.resource));
+    const held = this.of(operation.resource);
+    if (operation.intervalMs > 0) return { call: singleCall(operation, held) };
+    const calls = agentCalls(operation, held);
     this.#calls.set(run, calls);
     return this.#follow(run, calls.next());
   }

@@ -42,6 +42,7 @@ export { watchesKernelObject } from "./watch-target.ts";
 export { isActivation, withTies } from "./activations.ts";
 export { AT_THRESHOLD_META, LAST_NODE_META } from "./lasting-failure.ts";
 export {
+  AS_RUNNING_META,
   BLOCKS_META,
   CONFIRMS_META,
   HOLDER_META,

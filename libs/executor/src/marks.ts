@@ -13,6 +13,11 @@ export const RECHECK_META = "quorate_recheck";
 export const CONFIRMS_META = "quorate_confirms";
 /** On a stop: its failure fences no node. The value is a `Blocking`. */
 export const BLOCKS_META = "quorate_blocks";
+/**
+ * On a recurring monitor: it is called under the definition with which the copy runs. The value
+ * names the parameters of the monitor's own `<op>`, separated by spaces.
+ */
+export const AS_RUNNING_META = "quorate_as_running";
 
 const MARKS: ReadonlySet<string> = new Set([
   AT_THRESHOLD_META,
@@ -21,6 +26,7 @@ const MARKS: ReadonlySet<string> = new Set([
   RECHECK_META,
   CONFIRMS_META,
   BLOCKS_META,
+  AS_RUNNING_META,
 ]);
 
 /**

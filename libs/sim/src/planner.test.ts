@@ -117,15 +117,15 @@ describe("a user that is only ordered after a crashed primary", () => {
     expect(site.changes(crashedMs)).toEqual(RECOVERY);
   });
 
-  test("holds it if that answer comes from a monitor with changed parameters", () => {
+  test("holds it if only a monitor with changed parameters would miss the copy", () => {
     const site = settled(
       primitive("db") + primitive("job"),
       order("db", "job") + prefer("db", "n1", 100) + prefer("job", "n1", 100),
     );
     site.meta("job", { "is-managed": false });
     site.run(5_000);
-    site.exitCode = ({ resource, intervalMs }) =>
-      resource === "db" && intervalMs === 7_000 ? 7 : null;
+    site.exitCode = ({ resource, parameters }) =>
+      resource === "db" && parameters["size"] === "5" ? 7 : null;
     const changedMs = site.now;
     const monitor = '<op id="db-other" name="monitor" interval="7s"/>';
     const changed = primitive("db", {}, monitor).replace('value="0"', 'value="5"');
@@ -345,5 +345,42 @@ describe("a former promotable clone", () => {
     expect(site.on("db")).toEqual(["n2"]);
     edit(site, dissolved);
     expect(site.on("db")).toEqual(["n2"]);
+  });
+});
+
+describe("a copy whose restart for a new parameter is held", () => {
+  const FENCING = '<op id="db-m" name="monitor" interval="10s" on-fail="fence"/>';
+
+  function changedUnderWeb(db: string, inMaintenance: boolean): ScriptedSite {
+    const site = settled(db + clone("web"), order("db", "web-clone") + prefer("db", "n1", 100));
+    // The agent sees only the copy that its parameters name
+    site.exitCode = ({ resource, task, parameters }) => {
+      const start = site.calls.findLast((one) => one.resource === "db" && one.task === "start")!;
+      const isOther = resource === "db" && parameters["size"] !== start.parameters["size"];
+      return task === "monitor" && isOther ? 7 : null;
+    };
+    site.meta("web-clone", { maintenance: true });
+    site.meta("db", { maintenance: inMaintenance });
+    site.run(2_000);
+    site.modify("resources", pairs("instance_attributes", "db-p", { size: 1 }));
+    site.meta("db", { maintenance: false });
+    site.run(2 * MONITOR_MS);
+    return site;
+  }
+
+  test.each([false, true])("is monitored as it runs (maintenance: %s)", (inMaintenance) => {
+    const site = changedUnderWeb(primitive("db", {}, FENCING), inMaintenance);
+    expect([site.offs, site.changes(30_000)]).toEqual([[], []]);
+    const last = site.calls.findLast(({ resource }) => resource === "db")!;
+    expect(last).toMatchObject({ intervalMs: 10_000, parameters: { size: "0" } });
+    expect(last.atMs).toBeGreaterThan(site.now - MONITOR_MS);
+  });
+
+  test("is recovered with the new parameter if it crashes", () => {
+    const site = changedUnderWeb(primitive("db"), false);
+    site.node("n1").agents.lose("db");
+    site.run(2 * MONITOR_MS);
+    expect(site.changes(30_000)).toEqual(["stop db@n1", "start db@n1"]);
+    expect(site.calls.findLast(({ resource }) => resource === "db")!.parameters["size"]).toBe("1");
   });
 });

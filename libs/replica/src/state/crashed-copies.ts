@@ -3,7 +3,12 @@
  * the demotion fails too. Source: docs/internals/interlock.md.
  */
 import { MANUAL_WORK_LEVEL, type NodeName } from "@quorate/core";
-import { type OperationResult, isFailure, isSameDefinition } from "@quorate/executor";
+import {
+  AS_RUNNING_META,
+  type OperationResult,
+  isFailure,
+  isSameDefinition,
+} from "@quorate/executor";
 import { OCF_EXIT, meansActive } from "@quorate/ocf";
 import { holderDefinition } from "./holder-definitions.ts";
 import { holdersOf } from "./holder-ledger.ts";
@@ -46,7 +51,8 @@ export function noteCrash(
   if (status !== "done" || rc !== OCF_EXIT.notRunning || crashed.has(key)) return;
   // A monitor with changed parameters does not see the copy that runs under the previous ones
   const held = holderDefinition(replica, { resource, node });
-  if (held !== undefined && !isSameDefinition(held, operation)) return;
+  const isChanged = held !== undefined && !isSameDefinition(held, operation);
+  if (isChanged && operation.meta[AS_RUNNING_META] === undefined) return;
   const role = targetRc === OCF_EXIT.promoted ? "promoted" : "started";
   crashed.set(key, { resource, node, role, callId });
 }

@@ -37,20 +37,22 @@ export function clearedHistory(
   return null;
 }
 
+/** Returns the configured resources of which the graph deletes a history. */
+export function correctedResources({ actions }: Graph, replica: Replica): readonly string[] {
+  return actions
+    .flatMap(({ task, resource }) => (task === "lrm_delete" ? resource! : []))
+    .filter((id) => resourceIndex(replica).topOf.has(configuredId(id)));
+}
+
 /**
- * Returns a configured resource whose histories have all been deleted, and for which the graph has
- * nothing else. Its probes come with the next decision, which must not wait for other resources.
+ * Returns a corrected resource for which the transition has nothing left. Its probes come with the
+ * next decision, which must not wait for other resources.
  */
 export function awaitingProbes(
-  { graph, unfinished }: { readonly graph: Graph; readonly unfinished: readonly Action[] },
-  replica: Replica,
+  corrected: readonly string[],
+  run: { readonly unfinished: readonly Action[] },
 ): string | null {
-  const deleted = graph.actions.filter(({ task }) => task === "lrm_delete");
-  if (deleted.length === 0) return null;
-  const busy = new Set(unfinished.map(({ resource }) => resource));
-  const { topOf } = resourceIndex(replica);
-  const waiting = deleted.find(
-    ({ resource }) => !busy.has(resource) && topOf.has(configuredId(resource!)),
-  );
-  return waiting?.resource ?? null;
+  if (corrected.length === 0) return null;
+  const busy = new Set(run.unfinished.map(({ resource }) => resource));
+  return corrected.find((id) => !busy.has(id)) ?? null;
 }

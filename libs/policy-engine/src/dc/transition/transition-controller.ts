@@ -19,7 +19,7 @@ import { type Command, type Replica, configuredId, resourceIndex } from "@quorat
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
 import type { WorkInProgress } from "../../problems/awaited-work.ts";
 import { FollowUps } from "./follow-ups.ts";
-import { awaitingProbes, clearedHistory } from "./cleared-history.ts";
+import { awaitingProbes, clearedHistory, correctedResources } from "./cleared-history.ts";
 import type { CommandBody } from "./executor-link.ts";
 import { DcFencing, type FenceCompletion } from "../fencing/dc-fencing.ts";
 import type { DcFencingContext, LocalDistrust } from "../fencing/fence-operation.ts";
@@ -117,6 +117,8 @@ export class TransitionController {
   #transition = 0;
   /** The top-level resources whose actions in the last decision were held back. */
   #held: Reconciled["held"] = new Set();
+  /** The configured resources of which the current transition deletes a history. */
+  #corrected: readonly string[] = [];
   readonly #followUps = new FollowUps();
   /** Why the last transition that ran to its end has failed. Null if it succeeded. */
   #lastFailure: string | null = null;
@@ -312,6 +314,7 @@ export class TransitionController {
       },
     });
     this.#run = run;
+    this.#corrected = correctedResources(graph, replica);
     this.#followUps.onPlan(decision.needsFollowUp === true);
     this.#interlock.guard(run, () => this.#leftover);
     run.begin(time);
@@ -343,6 +346,8 @@ export class TransitionController {
       ports.emit({ kind: "propose", command });
     const doubt = this.#interlock.advance(time);
     if (doubt !== null) this.#decideAgain(doubt, time);
+    const corrected = this.#run?.end === null ? awaitingProbes(this.#corrected, this.#run) : null;
+    if (corrected !== null) this.#decideAgain(`the history of ${corrected} was deleted`, time);
     if (this.#deletions.outdatesPlan(run?.end === null)) ports.want("a deleted resource stopped");
     if (run === null || run.end === null) return;
     const { outcome, detail, hasCycle = false } = run.end;
@@ -495,11 +500,7 @@ export class TransitionController {
       for (const item of unfenced) this.#onFenceCompletion(item, time, "unfenced");
       return true;
     }
-    const run = this.#run;
-    if (run?.onProposalApplied(requestId, time) !== true) return false;
-    const corrected = run.end === null ? awaitingProbes(run, this.#options.replica) : null;
-    if (corrected !== null) this.#decideAgain(`the history of ${corrected} was deleted`, time);
-    return true;
+    return this.#run?.onProposalApplied(requestId, time) === true;
   }
 
   onFenceReply(reply: FenceReply, context: RunContext, time: Time): void {

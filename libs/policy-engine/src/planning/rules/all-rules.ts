@@ -8,6 +8,7 @@ import { forcedRestarts } from "./forced-restarts.ts";
 import { preferFormerPrimaries } from "./former-primaries.ts";
 import { markStopsBesideUsers, pinsUnderUsers, stopsOfUsers } from "./local-users.ts";
 import { suspendPingCycles } from "./ping-cycles.ts";
+import { markPinnedMonitors } from "./pinned-monitors.ts";
 import { markRechecks } from "./recheck-marks.ts";
 import type { FactRule, GraphRule, PlacementRule } from "./rule.ts";
 import { gatherPartners } from "./scattered-partners.ts";
@@ -49,6 +50,7 @@ export const PLACEMENT_RULES: readonly PlacementRule[] = [
 export const GRAPH_RULES: readonly GraphRule[] = [
   completeClones,
   markRechecks,
+  markPinnedMonitors,
   markStopsBesideUsers,
   reportDoubts,
   holdDepartures,
