@@ -5,7 +5,7 @@
  * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
  * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
  * [--slow-bmcs]
- * [--rolling] [--planned drill|cluster-stop] [--watches] [--workload sites|pairs|groups]
+ * [--rolling] [--planned drill|cluster-stop] [--watches] [--workload sites|pairs|disks|guests|groups]
  * [--lying-scheduler] [--site FILE] [--shrink] [--verbose]`
  * runs one simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
@@ -169,9 +169,9 @@ function chooseSite(): Exclude<ScenarioOptions["site"], undefined> {
   const needed = mutation === null ? true : (faultOf(mutation).sites ?? "groups");
   if (values["lying-scheduler"] || needed === "lying") return "lying";
   const workload =
-    oneOf("--workload", values.workload, ["sites", "pairs", "disks", "groups"]) ?? needed;
+    oneOf("--workload", values.workload, ["sites", "pairs", "disks", "guests", "groups"]) ?? needed;
   if (workload === "groups") return null;
-  if (workload === "pairs" || workload === "disks") return workload;
+  if (workload === "pairs" || workload === "disks" || workload === "guests") return workload;
   const given = Object.entries(values).filter(([, value]) => value !== false);
   return given.every(([name]) => GENERAL_OPTIONS.has(name)) ? "random" : "with-faults";
 }

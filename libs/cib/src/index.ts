@@ -218,7 +218,11 @@ export {
   isClusterStopRequested,
   withClusterStop,
 } from "./cluster-stop.ts";
-export { RECHECK_ATTRIBUTE, UNVERIFIED_ATTRIBUTE } from "./unverified-attribute.ts";
+export {
+  PROVISIONAL_ATTRIBUTE,
+  RECHECK_ATTRIBUTE,
+  UNVERIFIED_ATTRIBUTE,
+} from "./unverified-attribute.ts";
 export { UNREPORTED_WORK } from "./dc-work.ts";
 export { RESTORED_PREFIX } from "./secrets/find-secrets.ts";
 export type { DcWork } from "./dc-work.ts";

@@ -11,3 +11,9 @@ export const UNVERIFIED_ATTRIBUTE = "quorate-unverified";
  * appears only in the scheduler's input.
  */
 export const RECHECK_ATTRIBUTE = "quorate-recheck";
+
+/**
+ * On the entry of a failed `migrate_to`: a later operation on the source overrules it. The target's
+ * own history then says whether the resource may run there.
+ */
+export const PROVISIONAL_ATTRIBUTE = "quorate-provisional";

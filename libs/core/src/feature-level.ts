@@ -143,3 +143,5 @@ export const WITNESS_TURN_LEVEL = 8;
 export const MANUAL_WORK_LEVEL = 9;
 /** From this level on, the ledger allows one holder for each file system. */
 export const DISK_LEVEL = 9;
+/** From this level on, probes show where a resource runs after its migration has failed. */
+export const FAILED_MIGRATION_LEVEL = 9;

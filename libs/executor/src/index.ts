@@ -44,6 +44,8 @@ export { AT_THRESHOLD_META, LAST_NODE_META } from "./lasting-failure.ts";
 export {
   AS_RUNNING_META,
   BLOCKS_META,
+  INTERIM_META,
+  type Interim,
   CONFIRMS_META,
   HOLDER_META,
   RECHECK_META,

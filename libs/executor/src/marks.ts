@@ -18,6 +18,8 @@ export const BLOCKS_META = "quorate_blocks";
  * names the parameters of the monitor's own `<op>`, separated by spaces.
  */
 export const AS_RUNNING_META = "quorate_as_running";
+/** On any action: the plan is valid only until it has ended. The value is an `Interim`. */
+export const INTERIM_META = "quorate_interim";
 
 const MARKS: ReadonlySet<string> = new Set([
   AT_THRESHOLD_META,
@@ -27,6 +29,7 @@ const MARKS: ReadonlySet<string> = new Set([
   CONFIRMS_META,
   BLOCKS_META,
   AS_RUNNING_META,
+  INTERIM_META,
 ]);
 
 /**
@@ -34,6 +37,9 @@ const MARKS: ReadonlySet<string> = new Set([
  * `always`, but the copy is a known one, which stops while a user of it goes on running.
  */
 export type Blocking = "always" | "rejection" | "beside-user";
+
+/** What follows the action: a new decision, or first probes of its resource on the other nodes. */
+export type Interim = "decision" | "probes";
 
 export function isRecheck({ meta }: Operation): boolean {
   return meta[RECHECK_META] !== undefined;

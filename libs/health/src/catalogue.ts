@@ -173,6 +173,14 @@ export const OF_DC = {
     blocksWork: true,
     legacy: "none",
   },
+  "action-held/migration": {
+    about: "a resource stays on a node in standby, because its live migration has failed",
+    summary: "{cause}",
+    remedy: "The cluster tries again later. To try at once, fix the cause and run: {command}",
+    command: "quorate resource cleanup {resource}",
+    blocksWork: true,
+    legacy: "none",
+  },
   "action-held/provider": {
     about:
       "a restart or move waits, because a failed, unmanaged resource would keep it from ending",

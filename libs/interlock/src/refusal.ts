@@ -25,6 +25,7 @@ export interface Refusal {
    * `possible`: a copy may run beside the confirmed one, and cannot be stopped.
    * `disk`: another resource has the file system that the start would mount.
    * `provider`: the return to the role needs an unmanaged resource that is down.
+   * `migration`: a guest stays on a node in standby, because its migration has failed.
    */
   readonly rule:
     | "copies"
@@ -34,7 +35,8 @@ export interface Refusal {
     | "renamed"
     | "possible"
     | "disk"
-    | "provider";
+    | "provider"
+    | "migration";
   readonly task: string;
   readonly resource: ResourceId;
   readonly node: NodeName;
@@ -42,7 +44,7 @@ export interface Refusal {
   readonly holders: readonly PossibleCopy[];
   /**
    * For `possible`: why the copy was not stopped. For `disk`: the UUID. For `provider`: what
-   * it needs, by which constraint.
+   * it needs, by which constraint. For `migration`: the failure.
    */
   readonly detail?: string;
 }
@@ -51,6 +53,7 @@ const NAMED_HOLDERS_MAX = 3;
 
 export function refusalText({ rule, task, resource, node, holders, detail }: Refusal): string {
   if (rule === "possible") return `${resource} may also run on ${node}: ${detail}`;
+  if (rule === "migration") return `${resource} still runs on ${node}: ${detail}`;
   if (rule === "provider")
     return `the ${task} of ${resource} on ${node} is held, because it could not return: ${detail}`;
   if (rule === "unconfirmed")

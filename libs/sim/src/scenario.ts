@@ -26,6 +26,7 @@ import type { Standing } from "./matrix/judge.ts";
 import type { FaultId } from "./matrix/table.ts";
 import { calmWorld, runCalmly } from "./sites/calm-run.ts";
 import { drawLyingSite } from "./sites/draw-lying-site.ts";
+import { drawGuestSite, isGuestSeed } from "./sites/draw-guest-site.ts";
 import { drawDiskSite, isDiskSeed } from "./sites/draw-disk-site.ts";
 import { drawPairedSite, isPairedSeed } from "./sites/draw-paired-site.ts";
 import { drawCalmSite, drawSite } from "./sites/draw-site.ts";
@@ -73,7 +74,7 @@ export interface ScenarioOptions {
    * `random` sometimes does. Runs that expect a fixed outcome have no site. `lying` draws one whose
    * scheduler lies. Default: none.
    */
-  readonly site?: Site | "random" | "with-faults" | "pairs" | "disks" | "lying" | null;
+  readonly site?: Site | "random" | "with-faults" | "pairs" | "disks" | "guests" | "lying" | null;
   /** The fault profile. If null, the profile is chosen at random from the seed. */
   readonly profile?: Profile | null;
   /** Whether nodes must be unfenced. Default: no. */
@@ -192,6 +193,8 @@ function chooseSite({ seed, site = null, twoNodes, nodes }: ScenarioOptions): Si
     return drawPairedSite(seed, nodes);
   if (site === "disks" || (site === "random" && size === undefined && isDiskSeed(seed)))
     return drawDiskSite(seed, size);
+  if (site === "guests" || (site === "random" && size === undefined && isGuestSeed(seed)))
+    return drawGuestSite(seed, size);
   if (site === "lying") return drawLyingSite(seed, size);
   if (site === "random") return drawCalmSite(seed, size);
   return site === "with-faults" ? null : site;

@@ -396,6 +396,13 @@ describe.each([6, 7, 8])("the target of an interrupted migration, at feature lev
 
   test("stops the guest even if the source has stopped it first", () => {
     const site = migrating(2_000);
+    // A migration that succeeds is completed, and its source stops last
+    site.exitCode = ({ task }) => {
+      if (task !== "migrate_to") return null;
+      site.node("n1").agents.lose("app");
+      site.node("n2").agents.active.add("app");
+      return 1;
+    };
     site.need("the arrival", () => site.on("app").includes("n2"), 5_000, 0.1);
     site.node("n2").services.kill("executor");
     site.run(1_000);

@@ -19,7 +19,8 @@ export interface HeldAction extends Copy {
     | "renamed"
     | "possible"
     | "disk"
-    | "provider";
+    | "provider"
+    | "migration";
   readonly task: string;
   readonly holders: readonly Copy[];
   readonly cause: string;
@@ -40,6 +41,7 @@ export function holdFinding(held: HeldAction, state: ClusterState): Finding {
   const head = { resource, node, cause: held.cause.replace(/^the /, "The ") };
   const others = instances.filter(({ runningOn }) => !runningOn.includes(node));
   const servesElsewhere = others.some((one) => !one.failed && one.runningOn.length > 0);
+  if (rule === "migration") return finding("action-held/migration", head);
   if (rule === "possible") {
     const found = finding("resource-unconfirmed/beside", { resource, node, cause: held.cause });
     return servesElsewhere ? found : { ...found, severity: "critical" };

@@ -1,4 +1,5 @@
 /** Reduces a transition graph to the restarts in place that a node can complete by itself. */
+import { isTrue } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Action, Graph } from "@quorate/transition";
 import { holdBack } from "../planning/graph/hold-back.ts";
@@ -36,7 +37,9 @@ function isNeedless({ kind, task, intervalMs, node }: Action, self: NodeName): b
   return task === "cancel" ? node !== self : task === "monitor" && intervalMs === 0;
 }
 
-function isAllowed({ kind, task, node, resource }: Action, limits: RestartLimits): boolean {
+function isAllowed({ kind, task, node, resource, meta }: Action, limits: RestartLimits): boolean {
   if (kind !== "rsc" || node !== limits.node || resource === null) return false;
+  // It may have been migrated by hand, and no other node can be probed
+  if (task === "start" && isTrue(meta["allow_migrate"] ?? null)) return false;
   return ["stop", "start", "monitor"].includes(task) && limits.mayRestart(resource);
 }

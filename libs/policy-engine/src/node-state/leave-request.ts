@@ -6,7 +6,7 @@
  * removed or the node reboots.
  */
 import type { Cib } from "@quorate/cib";
-import type { BootId, NodeName } from "@quorate/core";
+import type { BootId, NodeName, WallMs } from "@quorate/core";
 import {
   FENCE_REQUEST,
   type NodeCondition,
@@ -20,6 +20,8 @@ import { SYSTEM_SHUTDOWN } from "@quorate/scheduler";
 
 export const LEAVE_REQUEST = "shutdown";
 export { SYSTEM_SHUTDOWN };
+/** How long quorate-leave.service lets a system wait for the departure of its node. */
+export const LEAVE_LIMIT_MS = 600_000;
 
 const TO_FENCE: ReadonlySet<NodeCondition> = new Set(["lost", "fencing"]);
 
@@ -33,6 +35,13 @@ export function isAskedToLeave(cib: Cib, node: NodeName): boolean {
 
 export function isAtSystemShutdown(cib: Cib, node: NodeName): boolean {
   return isAskedToLeave(cib, node) && valueOf(cib, node, SYSTEM_SHUTDOWN) !== undefined;
+}
+
+/** Returns null unless the node's system shuts down. Also if its clock is too wrong to tell when. */
+export function systemShutdownSinceMs(cib: Cib, node: NodeName, nowMs: WallMs): WallMs | null {
+  if (!isAtSystemShutdown(cib, node)) return null;
+  const sinceMs = 1_000 * Number(valueOf(cib, node, SYSTEM_SHUTDOWN));
+  return Math.abs(nowMs - sinceMs) <= LEAVE_LIMIT_MS ? sinceMs : null;
 }
 
 /** True if this boot has left, and may not return until the request is withdrawn. */

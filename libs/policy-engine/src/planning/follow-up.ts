@@ -1,4 +1,5 @@
 /** Recognizes a plan whose own success changes what the scheduler decides. */
+import { INTERIM_META } from "@quorate/executor";
 import { configuredId } from "@quorate/replica";
 import type { Decision } from "@quorate/scheduler";
 import type { Action } from "@quorate/transition";
@@ -6,7 +7,10 @@ import { isOperation } from "../io/action-to-operation.ts";
 
 export function needsFollowUp(decision: Decision): boolean {
   return (
-    fencesRestrictingHistory(decision) || mayFreeStuckStart(decision) || stopsFailedCopy(decision)
+    decision.graph.actions.some(({ meta }) => meta[INTERIM_META] === "decision") ||
+    fencesRestrictingHistory(decision) ||
+    mayFreeStuckStart(decision) ||
+    stopsFailedCopy(decision)
   );
 }
 

@@ -23,7 +23,7 @@ import { holdBack } from "./graph/hold-back.ts";
 import { orderUsersFirst } from "./graph/user-orderings.ts";
 import { heldProbes, postponedResources, withHeldBlocked } from "./held-summary.ts";
 import { FACT_RULES, GRAPH_RULES, PLACEMENT_RULES } from "./rules/all-rules.ts";
-import type { Draft, Mark, Restriction, Snapshot } from "./rules/rule.ts";
+import type { Draft, Restriction, Ruling, Snapshot } from "./rules/rule.ts";
 
 export interface Plan extends Decision {
   /** The actions that the interlock would refuse, and that the graph therefore lacks. */
@@ -50,6 +50,7 @@ export function planTransition(
     configuration: configurationOf(cib.root),
     resources: { cib, index: null },
     facts: factsOf(cib),
+    nowMs,
   };
   const given = FACT_RULES.flatMap((rule) => rule(snapshot));
   const amendments = given.filter((one) => "kind" in one);
@@ -62,7 +63,7 @@ export function planTransition(
     });
 
   let draft = firstDraft(snapshot, run([]));
-  // Each repetition restricts at least one more copy, and no pin is ever withdrawn
+  // Each repetition restricts at least one more copy, and only a stricter rule supersedes one
   for (let next = restrict(draft); next !== null; next = restrict(draft))
     draft = draftOf(draft, next, run(next));
   return planOf(draft);
@@ -122,10 +123,12 @@ function restrict(draft: Draft): readonly Restriction[] | null {
 function planOf(draft: Draft): Plan {
   const { decision, ordered, resources, restrictions } = draft;
   const rulings = GRAPH_RULES.map((rule) => rule(ordered.graph, draft));
-  const edges = rulings.flatMap((one) => one.edges ?? []);
-  const marks = rulings.flatMap((one) => one.marks ?? []);
-  const holds = rulings.flatMap((one) => one.holds ?? []);
-  const full = withMarks(withEdges(ordered.graph, edges).graph, marks);
+  const full = withRulings(ordered.graph, rulings);
+  const steps = {
+    reason: "a rule has added them",
+    goals: full.actions.slice(ordered.graph.actions.length),
+  };
+  const holds = [...rulings.flatMap((one) => one.holds ?? []), steps];
   const { graph, held } = holdBack(full, holds, { resources, followers: "overtake" });
   return {
     ...decision,
@@ -138,13 +141,19 @@ function planOf(draft: Draft): Plan {
     held: [...held],
     postponed: postponedResources(full, graph),
     heldProbes: heldProbes(full, graph),
-    needsFollowUp: needsFollowUp({ ...decision, graph }),
+    needsFollowUp:
+      restrictions.some(({ isInterim }) => isInterim) || needsFollowUp({ ...decision, graph }),
   };
 }
 
-function withMarks(graph: Graph, marks: readonly Mark[]): Graph {
-  const actions = [...graph.actions];
-  for (const { action: id, meta } of marks)
-    actions[id] = { ...actions[id]!, meta: { ...actions[id]!.meta, ...meta } };
-  return { ...graph, actions };
+/** Applies everything but the holds. */
+function withRulings(graph: Graph, rulings: readonly Ruling[]): Graph {
+  const edges = rulings.flatMap((one) => one.edges ?? []);
+  const actions = [...withEdges(graph, edges).graph.actions];
+  for (const { action: id, meta, ...rest } of rulings.flatMap((one) => one.marks ?? []))
+    actions[id] = { ...actions[id]!, ...rest, meta: { ...actions[id]!.meta, ...meta } };
+  for (const step of rulings.flatMap((one) => one.steps ?? []))
+    actions.push({ ...step, id: actions.length, after: [] });
+  const times = [graph, ...rulings].flatMap((one) => one.recheckAtMs ?? []);
+  return { ...graph, actions, recheckAtMs: times.length === 0 ? null : Math.min(...times) };
 }

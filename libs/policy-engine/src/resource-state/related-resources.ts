@@ -21,6 +21,8 @@ interface Partitions {
   readonly mandatory: Partition;
   readonly tied: Partition;
   readonly linked: Partition;
+  /** The top-level resources of each constraint that `mandatory` follows. */
+  readonly bonds: readonly (readonly ResourceId[])[];
 }
 
 const LINKING: ReadonlySet<string> = new Set(["rsc_order", "rsc_colocation"]);
@@ -60,6 +62,11 @@ export function tiedSets(replica: Indexed): Partition {
 /** Partitions the top-level resources by their ties, except colocations with a finite score. */
 export function mandatorySets(replica: Indexed): Partition {
   return partitionsOf(replica).mandatory;
+}
+
+/** Like `mandatorySets`, but no tie leads through a resource outside `tops`. */
+export function mandatorySetsAmong(replica: Indexed, tops: ReadonlySet<ResourceId>): Partition {
+  return partition(partitionsOf(replica).bonds.map((bond) => bond.filter((id) => tops.has(id))));
 }
 
 /** Partitions the top-level resources by their ties and their optional orders. */
@@ -108,7 +115,8 @@ function partitionsOf(replica: Indexed): Partitions {
   const binding = (isAllTied ? links : ties).filter(
     ({ element }) => !isLoose(element, "rsc_colocation"),
   );
-  const partitions = { linked, tied, mandatory: partition(binding.map(({ tops }) => tops)) };
+  const bonds = binding.map(({ tops }) => tops);
+  const partitions = { linked, tied, mandatory: partition(bonds), bonds };
   PARTITIONS.set(configuration, partitions);
   return partitions;
 }

@@ -57,6 +57,24 @@ export interface Arrival {
   readonly isSourceLost: boolean;
 }
 
+/** A migration that has ended on its source, and whose outcome the target has yet to show. */
+export interface OpenMigration {
+  readonly resource: ResourceId;
+  readonly source: NodeName;
+  readonly target: NodeName;
+}
+
+/** A resource whose last migration from this node has failed. */
+export interface FailedDeparture extends Place {
+  /** The nodes that are not tried again before `retryAtMs`. */
+  readonly targets: readonly NodeName[];
+  readonly retryAtMs: WallMs;
+  /** Describes the last failure. */
+  readonly detail: string;
+  /** The node of the ledger's only holder, or null if it has none or several. */
+  readonly onlyHolder: NodeName | null;
+}
+
 /** A primitive that may be a deleted one under a new name. */
 export interface Successor {
   readonly id: ResourceId;
@@ -78,6 +96,8 @@ export interface LedgerFacts {
   readonly unreachable: readonly UnreachableNode[];
   readonly unresponsive: readonly UnresponsiveNode[];
   readonly arrivals: readonly Arrival[];
+  readonly openMigrations: readonly OpenMigration[];
+  readonly failedDepartures: readonly FailedDeparture[];
   readonly successors: readonly Successor[];
   /** The deleted primitives that have yet to stop. */
   readonly deleted: readonly ResourceId[];
@@ -105,6 +125,8 @@ export const NO_LEDGER_FACTS: LedgerFacts = {
   unreachable: [],
   unresponsive: [],
   arrivals: [],
+  openMigrations: [],
+  failedDepartures: [],
   successors: [],
   deleted: [],
   crashed: [],

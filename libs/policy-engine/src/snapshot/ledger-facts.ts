@@ -14,6 +14,7 @@ import { copyOf } from "../resource-state/holder-copies.ts";
 import { unseenOn } from "../resource-state/ledger-absence.ts";
 import { type DeletionState, possibleNewNames, waitingSuccessors } from "./deleted-holders.ts";
 import type { Facts, LedgerFacts, LostRole, Place, Successor, UnreachableNode } from "./facts.ts";
+import { migrationFacts } from "./migration-facts.ts";
 
 export type LedgerState = DeletionState & Pick<Replica, "featureLevel" | "index" | "notes">;
 
@@ -36,11 +37,7 @@ export function ledgerFacts(replica: LedgerState, dc: DcView | null = null): Led
       unseen: unseenOn(replica, node, holders),
       stopping: dc!.unclaimed.includes(node) ? activeOnlyOn(replica, node, dc!.unclaimed) : [],
     })),
-    arrivals: holders.flatMap(({ node, grant, source }) =>
-      grant === undefined || source === undefined
-        ? []
-        : { node, source, isSourceLost: isLost(replica, source) },
-    ),
+    ...migrationFacts(replica, holders),
     successors: successorsOf(replica),
     deleted: replica.deletions.flatMap(({ primitives }) => primitives.map(({ id }) => id)),
     crashed: crashedCopies(replica).map(({ resource, node, role }) => ({ resource, node, role })),

@@ -55,6 +55,20 @@ export interface CrashedCopy {
   readonly callId: number;
 }
 
+/** The failed migrations of a resource that has stayed on `node`. See failed-migrations.ts. */
+export interface FailedMigration {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  /** The nodes that the current round has tried, with their boots. The last one failed last. */
+  readonly targets: readonly { readonly node: NodeName; readonly bootId: BootId | null }[];
+  /** A new round begins when a target fails again. */
+  readonly rounds: number;
+  /** When the last failure was logged. */
+  readonly atMs: WallMs;
+  readonly transitionKey: string;
+  readonly exitReason: string;
+}
+
 /** See last-roles.ts. */
 export interface LastRoles {
   /** When the primitive's last holder ended. Null while it has one. */
@@ -82,6 +96,7 @@ export interface LedgerNotes {
   readonly crashed: Map<string, CrashedCopy>;
   /** By primitive. */
   readonly lastRoles: Map<ResourceId, LastRoles>;
+  readonly failedMigrations: Map<ResourceId, FailedMigration>;
 }
 
 type Entries<V> = readonly (readonly [string, V])[];
@@ -98,6 +113,7 @@ export interface StoredNotes {
   readonly earlierDevices: Entries<string>;
   readonly crashed: Entries<CrashedCopy>;
   readonly lastRoles: Entries<LastRoles>;
+  readonly failedMigrations: Entries<FailedMigration>;
 }
 
 export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
@@ -114,6 +130,7 @@ export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
     earlierDevices: new Map(stored.earlierDevices),
     crashed: new Map(stored.crashed),
     lastRoles: new Map(stored.lastRoles),
+    failedMigrations: new Map(stored.failedMigrations),
   };
 }
 
@@ -127,6 +144,7 @@ export function storedNotes({
   earlierDevices,
   crashed,
   lastRoles,
+  failedMigrations,
 }: LedgerNotes): StoredNotes {
   return {
     formerOrders,
@@ -139,5 +157,6 @@ export function storedNotes({
     earlierDevices: [...earlierDevices],
     crashed: [...crashed],
     lastRoles: [...lastRoles],
+    failedMigrations: [...failedMigrations],
   };
 }

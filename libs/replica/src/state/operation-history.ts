@@ -3,8 +3,20 @@
  * entries. The format follows Pacemaker Explained, "Status: operation history", so that the
  * scheduler and existing tools can read it.
  */
-import { type XmlElement, attribute, children, makeElement } from "@quorate/cib";
-import { FEATURE_LEVEL, RELOAD_LEVEL, UNVERIFIED_LEVEL } from "@quorate/core";
+import {
+  PROVISIONAL_ATTRIBUTE,
+  type XmlElement,
+  attribute,
+  children,
+  makeElement,
+  withAttribute,
+} from "@quorate/cib";
+import {
+  FAILED_MIGRATION_LEVEL,
+  FEATURE_LEVEL,
+  RELOAD_LEVEL,
+  UNVERIFIED_LEVEL,
+} from "@quorate/core";
 import {
   type OperationResult,
   isDefinite,
@@ -70,6 +82,8 @@ export function recordResult(
   if (featureLevel < RELOAD_LEVEL) return withEntry(base, plain, failed);
   if (isReload(operation.task)) return withReload(base, result);
   if (featureLevel < UNVERIFIED_LEVEL) return withEntry(base, result, failed);
+  if (failed && featureLevel >= FAILED_MIGRATION_LEVEL && isProbedAfterFailure(result))
+    return withFailedDeparture(verifiedBy(base, result), result);
   if (isProbe(operation) && isPresumedAfter(base, operation.transitionKey)) return base;
   const probe = inconclusiveProbe(base, result);
   if (probe === null) return withEntry(verifiedBy(base, result), result, failed);
@@ -99,6 +113,24 @@ function withReload(base: XmlElement, result: OperationResult): XmlElement {
     { ...result, operation: repeated },
     isFailure(result),
   );
+}
+
+/**
+ * True for a `migrate_to` whose `on-fail` leaves the reaction to the cluster. No probe could tell
+ * the instances of an anonymous clone apart.
+ */
+function isProbedAfterFailure({ operation: { task, meta } }: OperationResult): boolean {
+  const onFail = meta["on_fail"]?.toLowerCase() ?? "restart";
+  return task === "migrate_to" && onFail === "restart" && meta["globally_unique"] !== "false";
+}
+
+/** The executor has ended the recurring operations, which a resource that stays needs again. */
+function withFailedDeparture(base: XmlElement, result: OperationResult): XmlElement {
+  const failure = operationElement(result, `${result.operation.resource}_last_failure_0`);
+  const kept = base.children.filter(
+    (op) => attribute(op, "interval") === "0" && !isLastFailure(op),
+  );
+  return { ...base, children: [...kept, withAttribute(failure, PROVISIONAL_ATTRIBUTE, "true")] };
 }
 
 function isLastFailure(entry: XmlElement): boolean {

@@ -14,7 +14,7 @@ import type { Rechecks } from "./ledger-notes.ts";
 import type { Replica } from "./replica.ts";
 import { configuredId } from "./resource-index.ts";
 import { historyOf, nodeState, transientAttributes } from "./status-section.ts";
-import { mayBeActive, transitionOf } from "./unverified-history.ts";
+import { isPresumed, mayBeActive, transitionOf } from "./unverified-history.ts";
 
 const LOCAL_SESSIONS = [NO_QUORUM_SESSION_PREFIX, RESTART_SESSION_PREFIX];
 
@@ -22,7 +22,8 @@ const LOCAL_SESSIONS = [NO_QUORUM_SESSION_PREFIX, RESTART_SESSION_PREFIX];
 export function needsRecheck(rechecks: Rechecks, node: NodeName, history: XmlElement): boolean {
   const { id = "", class: kind } = history.attributes;
   const last = lastUnwatchedTransition(rechecks, node, id);
-  return last >= 0 && kind !== "stonith" && lastTransitionOf(history) <= last;
+  if (last < 0 || kind === "stonith") return false;
+  return isPresumed(history) || lastTransitionOf(history) <= last;
 }
 
 /** Returns the last transition whose probes of the copy do not count, or -1. */

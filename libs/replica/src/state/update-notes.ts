@@ -1,11 +1,12 @@
 /** Brings the notes of the ledger (ledger-notes.ts) up to date with a command. */
 import type { Cib } from "@quorate/cib";
-import type { NodeName } from "@quorate/core";
+import type { NodeName, WallMs } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { Command } from "./command.ts";
 import { noteCrash, pruneCrashes } from "./crashed-copies.ts";
 import { noteDoubt, pruneDoubts } from "./doubtful-copies.ts";
 import { pruneEarlierDevices } from "./earlier-devices.ts";
+import { noteMigration, pruneFailedMigrations } from "./failed-migrations.ts";
 import { formerOrdersAfter } from "./former-orders.ts";
 import { noteDefinition, pruneDefinitions } from "./holder-definitions.ts";
 import { noteDisk, pruneLastDisks } from "./last-disks.ts";
@@ -32,12 +33,21 @@ export function updateNotes(replica: Replica, command: Command, before: Cib): vo
   pruneEarlierDevices(replica, before);
   noteDissolvedClones(replica, before);
   if (command.kind === "results") {
-    noteResults(replica, { node: command.node, isClaim: false }, command.results);
+    noteResults(
+      replica,
+      { node: command.node, atMs: command.atMs, isClaim: false },
+      command.results,
+    );
     const ids = command.results.map(({ operation }) => operation.resource);
     dateLostRoles(replica, ids, command.atMs);
   }
   if (command.kind === "joined")
-    noteResults(replica, { node: command.node, isClaim: true }, command.history);
+    noteResults(
+      replica,
+      { node: command.node, atMs: command.atMs, isClaim: true },
+      command.history,
+    );
+  pruneFailedMigrations(replica);
   if (!PRUNING.has(command.kind)) return;
   pruneDoubts(replica);
   pruneDefinitions(replica);
@@ -48,7 +58,7 @@ export function updateNotes(replica: Replica, command: Command, before: Cib): vo
 
 function noteResults(
   replica: Replica,
-  source: { readonly node: NodeName; readonly isClaim: boolean },
+  source: { readonly node: NodeName; readonly atMs: WallMs; readonly isClaim: boolean },
   results: readonly OperationResult[],
 ): void {
   const { node } = source;
@@ -59,5 +69,6 @@ function noteResults(
     noteDisk(replica, node, result);
     noteCrash(replica, source, result);
     noteRole(replica, node, result);
+    noteMigration(replica, source, result);
   }
 }

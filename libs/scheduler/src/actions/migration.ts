@@ -35,8 +35,10 @@ export function continuePartialMigration(resource: Resource, current: Node | nul
     resource.runningOn.length === 2 &&
     current === partial.source &&
     resource.assigned === partial.target;
-  if (!goesOn) resource.partialMigration = null;
-  return goesOn;
+  if (goesOn) return true;
+  resource.abandonedMigration = partial;
+  resource.partialMigration = null;
+  return false;
 }
 
 /**

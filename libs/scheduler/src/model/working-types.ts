@@ -201,6 +201,8 @@ export interface Resource {
    * A half-completed migration: migrate_to succeeded on `source`, but `target` has not taken over.
    */
   partialMigration: { readonly source: Node; readonly target: Node } | null;
+  /** The partial migration that this decision replaces by a stop on both nodes. */
+  abandonedMigration: Resource["partialMigration"];
   /** Source nodes of a migration on which the resource must still be stopped. */
   readonly danglingSources: Node[];
   role: Role;

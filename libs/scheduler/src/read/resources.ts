@@ -159,6 +159,7 @@ export function createResource(
     isStartAwaited: false,
     mayMigrate: settings.allowMigrate,
     partialMigration: null,
+    abandonedMigration: null,
     danglingSources: [],
     role: "Stopped",
     targetRole: wantedRole,

@@ -1,8 +1,11 @@
 /** The failures and vetoes that a script has ordered for the site's agents. */
 import { type Call, primitiveOf } from "./judge/call.ts";
 
-/** An exit code, or a call that never ends. site-agents.ts keeps the codes truthful. */
-export type Spoiling = number | "hang";
+/**
+ * An exit code, a call that never ends, or a `migrate_to` that fails after its work is done.
+ * site-agents.ts keeps the codes truthful.
+ */
+export type Spoiling = number | "hang" | "late";
 
 /** Stands for every node, or for every task. */
 export const ALL = "all";

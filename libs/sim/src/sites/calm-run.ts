@@ -55,8 +55,9 @@ export function runCalmly(world: World, site: Site): Convergence {
   world.run(beganAtMs + workload.play());
   const convergence = settle();
   if (convergence.violation !== null || site.hasLyingScheduler === true) return convergence;
+  const mayStop = site.kind === "scripted" && site.sparesGuests !== true;
   if (isHealthy) demandSilence(world, workload, beganAtMs);
   // No outage may be added to a run that forbids stops
-  else if (site.kind === "scripted" || workload.outages.hasOutage) demandAlarm(world, workload);
+  else if (mayStop || workload.outages.hasOutage) demandAlarm(world, workload);
   return convergence;
 }

@@ -142,6 +142,6 @@ export const MISHAPS: Readonly<Record<string, Step>> = {
 };
 
 function spoilingOf(word: string): Spoiling {
-  if (word === "hang") return word;
+  if (word === "hang" || word === "late") return word;
   return word === "error" ? 1 : Number(word);
 }

@@ -129,7 +129,7 @@ export class SiteAgents {
       const canReload = operation.agent.type === "Service" && rc === RC.ok && intervalMs === 0;
       return {
         status: spoiling === "hang" ? "timeout" : "done",
-        rc,
+        rc: spoiling === "late" ? RC.error : rc,
         exitReason: isBusy ? "the device is busy" : "",
         ...(canReload && process !== undefined ? { reload: RELOAD } : {}),
       };
@@ -138,7 +138,7 @@ export class SiteAgents {
   }
 
   #exitCode(node: Machine, operation: Operation, spoiling: Spoiling | null): number {
-    if (spoiling === null) return this.#work(node, operation);
+    if (spoiling === null || spoiling === "late") return this.#work(node, operation);
     if (spoiling === "hang") return RC.error;
     const { resource, task } = operation;
     const meaning = meaningOf(operation, spoiling);

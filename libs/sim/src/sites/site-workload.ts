@@ -84,6 +84,9 @@ export class SiteWorkload implements Workload {
       provider: PROVIDER,
       hasFaults: site.kind === "faults",
       judgesOnlyHarm: site.hasLyingScheduler === true,
+      sparedGuests: primitivesOf(site.sparesGuests === true ? site.resources : []).flatMap(
+        ({ id, agent }) => (agent === "Guest" ? id : []),
+      ),
       now: () => world.queue.nowMs,
       isWrittenOff: (name) =>
         world.nodes.has(name) &&

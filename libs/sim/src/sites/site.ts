@@ -17,6 +17,8 @@ export interface Site {
   readonly pauseToleranceMs?: number;
   /** If true, the graphs are corrupted until the script ends, and only harm is judged. */
   readonly hasLyingScheduler?: boolean;
+  /** If true, nothing in the script asks for the stop of a healthy guest, and the judge reports one. */
+  readonly sparesGuests?: boolean;
   readonly properties?: Pairs;
   readonly resources: readonly SiteResource[];
   /** As XML. */

@@ -6,15 +6,24 @@
  * - Any other running operation is left to finish. Actions for its resource, and for all resources
  *   tied to that resource by constraints, are held back because their state may be about to change.
  *   So are the resources that the graph orders after those, and the departure of the operation's
- *   node, which may have to stop the resource.
+ *   node, which may have to stop the resource. A migration holds fewer: see `actionsAround`.
  * - All other actions proceed at once.
  */
 import type { ResourceId } from "@quorate/core";
-import { CONFIRMS_META, type Operation, changesState, isProbe } from "@quorate/executor";
+import {
+  CONFIRMS_META,
+  INTERIM_META,
+  type Operation,
+  changesState,
+  isProbe,
+} from "@quorate/executor";
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import { type Replica, lastUnwatchedTransition } from "@quorate/replica";
 import { holdBack } from "../../planning/graph/hold-back.ts";
+import { actionsAround } from "../../planning/graph/migration-neighbours.ts";
+import { postponedResources } from "../../planning/held-summary.ts";
+import { topOf } from "../../resource-state/related-resources.ts";
 import { holdWhileBusy } from "../../planning/rules/departures.ts";
 
 export interface Reconciled {
@@ -27,6 +36,7 @@ export interface Reconciled {
 }
 
 const MIGRATION = ["migrate_source", "migrate_target"] as const;
+const DISTINCTIVE = [...MIGRATION, CONFIRMS_META, INTERIM_META];
 
 export function reconcile(
   graph: Graph,
@@ -36,10 +46,22 @@ export function reconcile(
   if (open.length === 0) return { graph, adopted: new Map(), left: [], held: new Set() };
   const all = adopt(graph, open, replica);
   const changing = all.left.filter(({ operation }) => decidesState(operation));
-  const resources = changing.map(({ operation }) => operation.resource);
+  const resourcesOf = (isMigration: boolean): readonly ResourceId[] =>
+    changing.flatMap(({ operation: { task, resource } }) =>
+      (task === "migrate_to") === isMigration ? resource : [],
+    );
   const busy = changing.map(({ node }) => node);
-  const holds = [{ reason: "an operation still runs", resources }, holdWhileBusy(graph, busy)];
-  const { graph: rest, held } = holdBack(graph, holds, { resources: replica, followers: "wait" });
+  const holds = [
+    { reason: "an operation still runs", resources: resourcesOf(false) },
+    { reason: "a migration still runs", actions: actionsAround(graph, resourcesOf(true), replica) },
+    holdWhileBusy(graph, busy),
+  ];
+  const { graph: rest, held: tied } = holdBack(graph, holds, {
+    resources: replica,
+    followers: "wait",
+  });
+  const waiting = [...resourcesOf(true), ...postponedResources(graph, rest)];
+  const held = new Set([...tied, ...waiting.map((id) => topOf(replica, id))]);
   const { adopted, left } = rest === graph ? all : adopt(rest, open, replica);
   return { graph: rest, held, adopted, left };
 }
@@ -93,7 +115,7 @@ function isSame(action: Action, { node, operation }: OpenOperation): boolean {
     action.task === operation.task &&
     action.intervalMs === operation.intervalMs &&
     action.targetRc === operation.targetRc &&
-    [...MIGRATION, CONFIRMS_META].every((name) => action.meta[name] === operation.meta[name]) &&
+    DISTINCTIVE.every((name) => action.meta[name] === operation.meta[name]) &&
     (action.task !== "notify" || announcementOf(action) === announcementOf(operation)) &&
     sameAgent(action, operation) &&
     sameValues(action.parameters, operation.parameters)

@@ -6,6 +6,7 @@ import type { Cib } from "@quorate/cib";
 import type { Authority, NodeName, SessionId, Time } from "@quorate/core";
 import {
   CANCELLED_BY_DC,
+  INTERIM_META,
   type Operation,
   type OperationResult,
   changesState,
@@ -425,6 +426,7 @@ export class TransitionController {
       want(why);
       this.abort(why, time);
     }
+    if (INTERIM_META in result.operation.meta) this.#decideAgain(`${what} ended`, time);
     // A failed notification changes nothing, and a new transition would only repeat it
     if (isFailure(result) && result.operation.task !== "notify") {
       want(`${what} failed`);
@@ -607,6 +609,8 @@ export class TransitionController {
     if (!succeeded) want(`${done === "fenced" ? "fencing" : "unfencing"} failed: ${detail}`);
     else if (actionId === null) want(`${target} was ${done}`);
     if (actionId === null) return;
+    if (this.#run?.graph.actions[actionId]?.meta[INTERIM_META] !== undefined && succeeded)
+      return this.#decideAgain(`${target} was ${done}`, time);
     if (succeeded) this.#run?.actionSucceeded(actionId, time);
     else this.#run?.actionFailed(actionId, detail, time);
   }

@@ -1,17 +1,25 @@
 /** The planner's rules. docs/architecture.md shows the same lists, and a test keeps them equal. */
 import { pinsWithoutProvider } from "./absent-providers.ts";
+import { awaitLostEnds, completeMigrations, pinsOfSurvivors } from "./begun-migrations.ts";
 import { completeClones } from "./clone-completion.ts";
 import { holdDepartures } from "./departures.ts";
 import { pinsBesideDoubts, reportDoubts } from "./doubtful-copies.ts";
+import {
+  avoidFailedTargets,
+  followFailedMigrations,
+  searchVanishedGuests,
+} from "./failed-migrations.ts";
 import { bansOfFailingStarts } from "./failing-starts.ts";
 import { forcedRestarts } from "./forced-restarts.ts";
 import { preferFormerPrimaries } from "./former-primaries.ts";
 import { markStopsBesideUsers, pinsUnderUsers, stopsOfUsers } from "./local-users.ts";
+import { pinsForMigrations } from "./moving-storage.ts";
 import { suspendPingCycles } from "./ping-cycles.ts";
 import { markPinnedMonitors } from "./pinned-monitors.ts";
 import { markRechecks } from "./recheck-marks.ts";
 import type { FactRule, GraphRule, PlacementRule } from "./rule.ts";
 import { gatherPartners } from "./scattered-partners.ts";
+import { limitLastMigrations, stopsBeforeDeadline } from "./shutdown-deadline.ts";
 import { pinsOfStranded } from "./spared-services.ts";
 import {
   bansBesideUnconfirmed,
@@ -36,9 +44,13 @@ export const FACT_RULES: readonly FactRule[] = [
 export const PLACEMENT_RULES: readonly PlacementRule[] = [
   pinsOfUnconfirmed,
   pinsBesideDoubts,
+  pinsOfSurvivors,
   bansBesideUnseen,
   bansBesideFailed,
   pinsWithoutProvider,
+  avoidFailedTargets,
+  stopsBeforeDeadline,
+  pinsForMigrations,
   forcedRestarts,
   pinsUnderUsers,
   stopsOfUsers,
@@ -52,6 +64,11 @@ export const GRAPH_RULES: readonly GraphRule[] = [
   markRechecks,
   markPinnedMonitors,
   markStopsBesideUsers,
+  completeMigrations,
+  awaitLostEnds,
+  followFailedMigrations,
+  searchVanishedGuests,
+  limitLastMigrations,
   reportDoubts,
   holdDepartures,
   holdSuccessors,

@@ -16,7 +16,7 @@ export function holdDepartures(graph: Graph, draft: Draft): Ruling {
   };
 }
 
-/** For the DC, which alone knows the operations that earlier transitions have left running. */
+/** For the nodes on which an operation runs, or is due, that the graph does not have. */
 export function holdWhileBusy(graph: Graph, busy: readonly NodeName[]): Hold {
   const reason = "the node may have to stop the resource of a running operation";
   return { reason, actions: departuresOf(graph, busy) };

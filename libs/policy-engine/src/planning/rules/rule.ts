@@ -1,9 +1,9 @@
 /** The input and result types of the planner's rules. A rule never changes its input. */
 import type { Cib, XmlElement } from "@quorate/cib";
-import type { NodeName } from "@quorate/core";
+import type { NodeName, WallMs } from "@quorate/core";
 import type { Refusal } from "@quorate/interlock";
 import type { Amendment, AssumedAttribute, Decision } from "@quorate/scheduler";
-import type { ActionId, Edge, Graph } from "@quorate/transition";
+import type { Action, ActionId, Edge, Graph } from "@quorate/transition";
 import type { Indexed } from "../../resource-state/constrained-resources.ts";
 import type { Facts, Place } from "../../snapshot/facts.ts";
 import type { Hold } from "../graph/hold-back.ts";
@@ -14,6 +14,7 @@ export interface Snapshot {
   readonly configuration: XmlElement;
   readonly resources: Indexed;
   readonly facts: Facts;
+  readonly nowMs: WallMs;
 }
 
 export type FactRule = (snapshot: Snapshot) => readonly (Amendment | AssumedAttribute)[];
@@ -26,6 +27,8 @@ export interface Restriction extends Amendment {
   readonly provider?: Pick<Refusal, "holders" | "detail">;
   /** True if it rests on a move that a later pin may prevent. It then ends with that pin. */
   readonly isProvisional?: true;
+  /** True if it is needed only until this plan has been carried out. */
+  readonly isInterim?: true;
   /** The reason of the restrictions that have not had their effect, and that end with this one. */
   readonly supersedes?: string;
 }
@@ -51,6 +54,8 @@ export type PlacementRule = (draft: Draft) => readonly Restriction[];
 export interface Mark {
   readonly action: ActionId;
   readonly meta: Readonly<Record<string, string>>;
+  /** Replaces the configured timeout. */
+  readonly timeoutMs?: number;
 }
 
 export interface Ruling {
@@ -58,6 +63,10 @@ export interface Ruling {
   readonly marks?: readonly Mark[];
   readonly holds?: readonly Hold[];
   readonly refusals?: readonly Refusal[];
+  /** Operations to add. They wait for no other action. */
+  readonly steps?: readonly Action[];
+  /** The times at which the planner must run again. */
+  readonly recheckAtMs?: readonly WallMs[];
 }
 
 /** Judges the graph of the last run. */

@@ -4,6 +4,7 @@
  * or may not have completed, migrate_from may have succeeded, failed or not begun, and either node
  * may have newer operations.
  */
+import { PROVISIONAL_ATTRIBUTE } from "@quorate/cib";
 import { findNode } from "../../model/find-node.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
 import { addActive } from "./active-resources.ts";
@@ -158,9 +159,12 @@ export function applyFailedDeparture(replay: Replay, entry: HistoryEntry): void 
   const migration = migrationOf(replay, entry);
   if (migration === null) return;
   const { source, target, onSource, onTarget, arrival } = migration;
+  const isProvisional = entry.element.attributes[PROVISIONAL_ATTRIBUTE] !== undefined;
+  const isLater = (one: HistoryEntry): boolean => one.intervalMs === 0 && one.callId > entry.callId;
+  if (isProvisional && onSource.some(isLater)) return;
   if (!isUnknown(onTarget) && !knownSince(onTarget, arrival ?? entry, arrival !== null)) {
     if (target.online) addActive(replay.cluster, replay.resource, target);
-  } else if (!actedSince(onSource, entry, true)) {
+  } else if (!isProvisional && !actedSince(onSource, entry, true)) {
     replay.resource.danglingSources.push(source);
   }
 }

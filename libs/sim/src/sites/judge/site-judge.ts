@@ -15,6 +15,7 @@ import { missingServices } from "./judge-health.ts";
 import { judgeOrder } from "./judge-order.ts";
 import { type Refused, judgeRefusal, judgeRest } from "./judge-rest.ts";
 import { judgeInterruption } from "./judge-interruption.ts";
+import { NeedlessRestarts } from "./needless-restarts.ts";
 import { RejectedDefinitions } from "./rejected-definitions.ts";
 import { type Role, type Rules, type Tie, readRules } from "./rules.ts";
 import { UntiedResources } from "./untied-resources.ts";
@@ -39,6 +40,8 @@ export interface JudgePorts {
   readonly hasFaults: boolean;
   /** True if only the rules of judge-harm.ts apply, because the scheduler lies. */
   readonly judgesOnlyHarm: boolean;
+  /** The guests that may be stopped only after a failure. */
+  readonly sparedGuests?: readonly string[];
   readonly now: () => number;
   /** True if the machine runs although a device has reported it off, or has isolated it. */
   readonly isWrittenOff: (node: string) => boolean;
@@ -69,6 +72,7 @@ export class SiteJudge {
   readonly #afterMaintenance = new AfterMaintenance();
   readonly #presence = new Map<string, Presence>();
   readonly #grounds: FencingGrounds;
+  readonly #restarts: NeedlessRestarts;
   /** When each node was last seen to shut down. */
   readonly #shuttingDownAtMs = new Map<string, number>();
   #rules = NO_RULES;
@@ -81,6 +85,7 @@ export class SiteJudge {
   constructor(ports: JudgePorts) {
     this.#ports = ports;
     this.#grounds = new FencingGrounds(ports.now);
+    this.#restarts = new NeedlessRestarts(ports.sparedGuests ?? []);
     this.#copies = new Copies(ports.hasFaults ? NOTICED_MS.faults : NOTICED_MS.calm);
   }
 
@@ -181,6 +186,7 @@ export class SiteJudge {
     const copy = this.#copies.of(call);
     if (this.#forbidsInterruptions && DISRUPTIVE.has(call.task))
       this.#objectIf(judgeInterruption(call, copy, this.#copies.all));
+    this.#objectIf(this.#restarts.judge(call, copy));
     const missingStop = this.#afterMaintenance.onBegin(call, copy, this.rules);
     if (!this.#ports.judgesOnlyHarm) this.#objectIf(missingStop);
     if (call.intervalMs === 0 && call.orderedAtMs !== null) this.#onReached(call.node);
@@ -196,6 +202,7 @@ export class SiteJudge {
     this.#copies.onEnd(call, rc, this.#ports.now());
     this.#afterMaintenance.onEnd(call, rc, copy);
     this.#rejected.onEnd(call, rc);
+    this.#restarts.onEnd(call, rc);
     if (isProvoked) this.#grounds.onProvokedFailure(call.node, describe(call));
     else if (this.#rejected.explains(call, rc))
       this.#grounds.onFalseGround(call.node, `the rejected ${describe(call)}`);
@@ -217,6 +224,7 @@ export class SiteJudge {
 
   /** Also called for an operation whose result is lost with its executor. */
   onFailure({ node, resource, task }: Pick<Call, "node" | "resource" | "task">): void {
+    this.#restarts.onFailure({ resource, task });
     const primitive = this.#versions.at(-1)?.rules.primitives.get(primitiveOf(resource));
     if (primitive?.fatalTasks.includes(task) ?? task === "stop") this.onFenceRequest(node);
   }

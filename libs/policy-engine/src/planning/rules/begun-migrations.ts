@@ -1,0 +1,119 @@
+/**
+ * Completes a migration that has begun, whatever has changed since. The scheduler would stop the
+ * guest on both nodes. Source: docs/reference/live-migration.md.
+ */
+import { INTERIM_META, type Interim, changesState, isProbe } from "@quorate/executor";
+import { usesOf } from "@quorate/interlock";
+import {
+  type Node,
+  type Resource,
+  displayId,
+  unplannedStops,
+  workingStateOf,
+} from "@quorate/scheduler";
+import type { Action, Graph } from "@quorate/transition";
+import { isOperation } from "../../io/action-to-operation.ts";
+import type { OpenMigration, Place } from "../../snapshot/facts.ts";
+import { actionsAround } from "../graph/migration-neighbours.ts";
+import { holdWhileBusy } from "./departures.ts";
+import type { Draft, Restriction, Ruling } from "./rule.ts";
+
+/** A migration whose next operation is `migrate_from` on the target, or the stop on the source. */
+interface Unfinished extends OpenMigration {
+  readonly task: "migrate_from" | "stop";
+}
+
+const INTERIM = { [INTERIM_META]: "decision" satisfies Interim };
+
+/** Takes one step of each migration that the plan would disturb. The next plan does the rest. */
+export function completeMigrations(graph: Graph, draft: Draft): Ruling {
+  if (!draft.decision.state.haveQuorum) return {};
+  const all = workingStateOf(draft.decision).allResources.flatMap((one) => unfinished(one, draft));
+  const guests = all.filter((one) => isDisturbed(one, graph)).map(({ resource }) => resource);
+  if (guests.length === 0) return {};
+  const actions = actionsAround(graph, guests, draft.resources).filter((one) => !isProbe(one));
+  const held = new Set([...guests, ...actions.map(({ resource }) => resource)]);
+  const due = all.filter(({ resource }) => held.has(resource));
+  const ends = due.flatMap(({ source, target }) => [source, target]);
+  return {
+    steps: due.map((one) => nextStep(one, draft)),
+    holds: [{ reason: "a migration is being completed", actions }, holdWhileBusy(graph, ends)],
+  };
+}
+
+/** The scheduler counts a copy on the lost end too, and would stop the one that has survived. */
+export function pinsOfSurvivors(draft: Draft): readonly Restriction[] {
+  return survivors(draft).map(({ resource, node, lost }) => {
+    const reason = `${lost}, the other end of its migration, must be fenced first`;
+    return { kind: "pin", resource, node, reason };
+  });
+}
+
+/** The fencing ends the pin. The guest's monitor waits, so that it can get its `sole_copy`. */
+export function awaitLostEnds({ actions }: Graph, draft: Draft): Ruling {
+  const all = survivors(draft);
+  if (all.length === 0) return {};
+  const marks = actions
+    .filter(({ kind, node }) => kind === "fence" && all.some(({ lost }) => lost === node))
+    .map(({ id }) => ({ action: id, meta: INTERIM }));
+  const skipped = actions
+    .filter(({ task, intervalMs }) => task === "monitor" && intervalMs > 0)
+    .filter((monitor) => all.some(({ resource }) => resource === monitor.resource));
+  return { marks, holds: [{ reason: "an end of its migration is lost", skipped }] };
+}
+
+function survivors({ facts, unrestricted }: Draft): readonly (Place & { readonly lost: string })[] {
+  const isLost = (name: string): boolean =>
+    unrestricted.fencing.some(({ op, node }) => op !== "on" && node === name);
+  return facts.openMigrations.flatMap(({ resource, source, target }) => {
+    if (isLost(source) === isLost(target)) return [];
+    const [lost, node] = isLost(source) ? [source, target] : [target, source];
+    const copy = unrestricted.state.resources.find(({ id }) => id === resource);
+    return copy?.runningOn.includes(node) === true ? { resource, node, lost } : [];
+  });
+}
+
+function unfinished(guest: Resource, draft: Draft): readonly Unfinished[] {
+  const partial = guest.partialMigration ?? guest.abandonedMigration;
+  const source = partial?.source ?? guest.danglingSources[0];
+  const target = partial?.target ?? guest.runningOn[0];
+  if (source === undefined || target === undefined || source === target) return [];
+  const resource = displayId(guest);
+  const { doubtful, unconfirmed, unresponsive } = draft.facts;
+  const isUsable = ({ name, online, unclean, maintenance }: Node): boolean =>
+    online && !unclean && !maintenance && !unresponsive.some(({ node }) => node === name);
+  const isHealthy =
+    !guest.failed &&
+    guest.runningOn.length === (partial === null ? 1 : 2) &&
+    ![...doubtful, ...unconfirmed].some((one) => one.resource === resource);
+  if (!guest.managed || guest.orphan || !isHealthy || ![source, target].every(isUsable)) return [];
+  if (partial === null && hasUserOn(guest, source, draft)) return [];
+  const task = partial === null ? "stop" : "migrate_from";
+  return [{ resource, source: source.name, target: target.name, task }];
+}
+
+function hasUserOn(guest: Resource, node: Node, { configuration, decision }: Draft): boolean {
+  const users = usesOf(configuration, guest.configId).flatMap((use) => use.users);
+  return workingStateOf(decision).allResources.some(
+    ({ configId, runningOn, danglingSources }) =>
+      users.includes(configId) && [...runningOn, ...danglingSources].includes(node),
+  );
+}
+
+/** True if the graph changes the guest in any other way than by finishing its migration. */
+function isDisturbed({ resource, source, target, task }: Unfinished, { actions }: Graph): boolean {
+  const changes = actions
+    .filter(isOperation)
+    .filter((one) => one.resource === resource && changesState(one.task))
+    .map((one) => `${one.task} ${one.node}`);
+  const [arrival, stop] = [`migrate_from ${target}`, `stop ${source}`];
+  if (!changes.includes(task === "stop" ? stop : arrival)) return true;
+  return changes.some((one) => one !== arrival && one !== stop);
+}
+
+function nextStep({ resource, source, target, task }: Unfinished, { decision }: Draft): Action {
+  const { action } = unplannedStops(decision)(resource, task === "stop" ? source : target, task)!;
+  const ends = task === "stop" ? {} : { migrate_source: source, migrate_target: target };
+  const meta = { ...action.meta, ...ends, ...INTERIM };
+  return { ...action, meta, reason: "a migration that has begun" };
+}

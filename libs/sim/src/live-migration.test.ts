@@ -1,0 +1,222 @@
+/** A healthy guest is not restarted for a changed wish, a failed migration, or one by hand. */
+import { describe, expect, test } from "vitest";
+import { conditionsOn } from "./checks/conditions.ts";
+import { beside, clone, order, prefer, primitive } from "./directed/scripted-cib.ts";
+import { ScriptedSite } from "./directed/scripted-site.ts";
+
+const SETTLED_MS = 20_000;
+
+function guest(id: string, more = ""): string {
+  const operations = `<op id="${id}-m" name="monitor" interval="10s"/>
+    <op id="${id}-t" name="migrate_to" interval="0" timeout="120s" ${more}/>`;
+  return primitive(id, { "allow-migrate": true }, operations);
+}
+
+function hosts({ resources = guest("vm"), constraints = "", ...rest } = {}): ScriptedSite {
+  constraints += prefer("vm", "n1", 1_000) + prefer("vm", "n2", 10);
+  const site = new ScriptedSite({ resources, constraints, ...rest });
+  site.run(SETTLED_MS);
+  expect(site.on("vm")).toEqual(["n1"]);
+  site.calls.length = 0;
+  return site;
+}
+
+const migration = (from: string, to: string): string[] => [
+  `migrate_to vm@${from}`,
+  `migrate_from vm@${to}`,
+  `stop vm@${from}`,
+];
+const moveToN2 = (site: ScriptedSite): void =>
+  site.modify("constraints", prefer("vm", "n2", 5_000));
+const failMigrations = (site: ScriptedSite, ...targets: string[]): void => {
+  site.exitCode = ({ task, meta }) =>
+    task === "migrate_to" && targets.includes(meta["migrate_target"]!) ? 1 : null;
+};
+const lastCall = (site: ScriptedSite) => site.calls.findLast(({ resource }) => resource === "vm")!;
+
+describe("a migration that has begun", () => {
+  test.each(migration("n1", "n2"))("is completed if the standby ends during %s", (step) => {
+    const site = hosts();
+    site.takesMs = ({ task }) => (task === "monitor" ? 50 : 2_000);
+    site.attribute("n1", "standby", "on");
+    site.need(step, () => site.changes(0).includes(step));
+    site.attribute("n1", "standby", null);
+    site.run(20_000);
+    expect(site.changes(0)).toEqual([...migration("n1", "n2"), ...migration("n2", "n1")]);
+  });
+
+  test("does not delay the recovery of a guest on the same storage", () => {
+    const uses = (id: string): string => order("fs-clone", id) + beside(id, "fs-clone");
+    const site = hosts({
+      resources: clone("fs") + guest("vm") + guest("other"),
+      constraints: uses("vm") + uses("other") + prefer("other", "n3", 100),
+    });
+    site.takesMs = ({ task }) => (task === "migrate_to" ? 60_000 : 50);
+    moveToN2(site);
+    site.run(1_000);
+    site.modify("constraints", prefer("vm", "n2", 10));
+    site.node("n3").agents.lose("other");
+    site.run(15_000);
+    expect(site.changes(0)).toEqual(["migrate_to vm@n1", "stop other@n3", "start other@n3"]);
+  });
+
+  test("leaves the guest on its target if the source is lost after migrate_to", () => {
+    const site = hosts();
+    site.takesMs = ({ task }) => (task === "migrate_from" ? 8_000 : 50);
+    moveToN2(site);
+    site.run(1_000);
+    site.node("n1").powerOff();
+    site.run(30_000);
+    expect([site.on("vm"), site.changes(0)]).toEqual([["n2"], migration("n1", "n2").slice(0, 2)]);
+  });
+});
+
+describe("after a failed migrate_to", () => {
+  test("the guest stays on its source, monitored, and the pauses double", () => {
+    const site = hosts();
+    failMigrations(site, "n2");
+    moveToN2(site);
+    site.run(30_000);
+    expect(site.changes(0)).toEqual(["migrate_to vm@n1", "stop vm@n2"]);
+    expect(lastCall(site)).toMatchObject({ intervalMs: 10_000, meta: { sole_copy: "true" } });
+    site.run(200_000);
+    const times = site.calls.filter(({ task }) => task === "migrate_to").map(({ atMs }) => atMs);
+    expect(times.map((atMs) => Math.round((atMs - times[0]!) / 60_000))).toEqual([0, 1, 3]);
+    failMigrations(site);
+    const cleanedMs = site.now;
+    site.cleanup("vm");
+    site.run(5_000);
+    expect(site.changes(cleanedMs)).toEqual(migration("n1", "n2"));
+  });
+
+  test("a guest that has arrived stays on its target", () => {
+    const site = hosts();
+    site.exitCode = ({ task }) => {
+      if (task !== "migrate_to") return null;
+      site.node("n1").agents.lose("vm");
+      site.node("n2").agents.active.add("vm");
+      return 1;
+    };
+    moveToN2(site);
+    site.run(20_000);
+    expect(site.changes(0)).toEqual(["migrate_to vm@n1", "stop vm@n1"]);
+    expect(lastCall(site)).toMatchObject({ node: "n2", intervalMs: 10_000 });
+  });
+
+  test("a guest on both ends is stopped on both, and no monitor calls it the sole copy", () => {
+    const site = hosts();
+    failMigrations(site, "n2");
+    site.node("n2").agents.active.add("vm");
+    moveToN2(site);
+    site.run(20_000);
+    expect(site.changes(0).slice(1).toSorted()).toEqual([
+      "start vm@n2",
+      "stop vm@n1",
+      "stop vm@n2",
+    ]);
+    expect(site.calls.filter(({ meta }) => "sole_copy" in meta)).toEqual([]);
+  });
+
+  test("another target is tried for a source in standby", () => {
+    const site = hosts();
+    failMigrations(site, "n2");
+    site.attribute("n1", "standby", "on");
+    site.run(20_000);
+    expect(site.changes(0).slice(2)).toEqual(migration("n1", "n3"));
+  });
+
+  test("without one, the guest and its storage stay there, with a condition", () => {
+    const site = hosts({
+      resources: clone("fs") + guest("vm"),
+      constraints: order("fs-clone", "vm") + beside("vm", "fs-clone"),
+    });
+    failMigrations(site, "n2", "n3");
+    site.attribute("n1", "standby", "on");
+    site.run(40_000);
+    expect(site.changes(0).filter((one) => /^stop.*n1/.test(one))).toEqual([]);
+    expect(conditionsOn(site.dc!).map(({ summary }) => summary)).toContainEqual(
+      expect.stringContaining("vm still runs on n1: its migration to n3 has failed"),
+    );
+  });
+
+  test.each([
+    ["leaves", (site) => site.attribute("n1", "shutdown", "1")],
+    ["bans it", (site) => site.modify("constraints", prefer("vm", "n1", "-INFINITY"))],
+  ])("the guest is stopped and started if its source %s", (_, evict) => {
+    const site = hosts();
+    failMigrations(site, "n2", "n3");
+    evict(site);
+    site.run(20_000);
+    expect([site.changes(0).slice(-2), site.offs]).toEqual([["stop vm@n1", "start vm@n2"], []]);
+  });
+
+  test("a lost target is fenced before the guest counts as the sole copy", () => {
+    const site = hosts();
+    site.takesMs = ({ task }) => (task === "migrate_to" ? 300 : 50);
+    moveToN2(site);
+    site.need("the migration", () => site.changes(0).length > 0);
+    site.node("n2").powerOff();
+    site.need("the monitor", () => "sole_copy" in lastCall(site).meta);
+    expect([site.offs, site.changes(0)]).toEqual([["n2"], ["migrate_to vm@n1"]]);
+  });
+
+  test("on-fail=fence still fences the source", () => {
+    const site = hosts({ resources: guest("vm", 'on-fail="fence"') });
+    failMigrations(site, "n2");
+    moveToN2(site);
+    site.run(20_000);
+    expect(site.offs).toEqual(["n1"]);
+  });
+});
+
+describe("a guest that its monitor has missed", () => {
+  test("is adopted where someone has migrated it", () => {
+    const site = hosts({ defaults: { "resource-stickiness": 2_000 } });
+    site.node("n1").agents.lose("vm");
+    site.node("n3").agents.active.add("vm");
+    site.run(20_000);
+    expect([site.on("vm"), site.changes(0)]).toEqual([["n3"], ["stop vm@n1"]]);
+  });
+
+  test("gets no other host fenced whose probe and stop fail", () => {
+    const site = hosts();
+    site.exitCode = ({ resource, node }) => (resource === "vm" && node === "n2" ? 1 : null);
+    site.node("n1").agents.lose("vm");
+    site.run(30_000);
+    expect([site.offs, site.changes(0)]).toEqual([[], ["stop vm@n1", "stop vm@n2"]]);
+  });
+});
+
+test("a system's shutdown stops in time the guests that have not migrated", () => {
+  const others = ["a", "b", "c", "d", "e", "f", "g"];
+  const site = hosts({
+    resources: ["vm", ...others].map((id) => guest(id)).join(""),
+    constraints: others.map((id) => prefer(id, "n1", 100)).join(""),
+    properties: { "migration-limit": 1 },
+  });
+  site.takesMs = ({ task }) => (task === "migrate_to" ? 110_000 : 50);
+  const since = String(Math.floor(site.node("n1").time().wallMs / 1_000));
+  for (const name of ["#system-shutdown", "shutdown"]) site.attribute("n1", name, since);
+  site.run(540_000);
+  const count = (task: string): number => site.calls.filter((one) => one.task === task).length;
+  expect([count("migrate_from"), count("start")]).toEqual([4, 4]);
+  expect(site.dc!.engine!.replica.nodes.get("n1")!.condition).toBe("left");
+});
+
+test.each([
+  [3, ["start fs@n2", ...migration("n1", "n2"), "stop fs@n1"]],
+  [2, ["stop vm@n1", "stop fs@n1", "start fs@n2", "start vm@n2"]],
+])("a guest follows its storage to a returning host, with clone-max=%i", (most, expected) => {
+  const site = hosts({
+    resources: clone("fs", { "clone-max": most }) + guest("vm"),
+    constraints:
+      order("fs-clone", "vm") + beside("vm", "fs-clone") + prefer("vm", "n3", "-INFINITY"),
+  });
+  site.attribute("n2", "standby", "on");
+  site.run(5_000);
+  const changedMs = site.now;
+  site.attribute("n2", "standby", null);
+  site.attribute("n1", "standby", "on");
+  site.run(10_000);
+  expect(site.changes(changedMs)).toEqual(expected);
+});
