@@ -9,7 +9,7 @@
 #                                    default, required, unique }]
 #   actions                       [{ name, timeout, interval, depth, role, run => sub { ... } }]
 # `run` returns the exit code, or exits early with `finish`. An action with several depths has one
-# entry per depth; the first entry is run.
+# entry per depth; the first entry is run. The meta-data omits an action with `unlisted => 1`.
 use strict;
 $^W = 1; # like `use warnings`, which takes longer to load than the agent
 
@@ -17,6 +17,8 @@ our ($OCF_SUCCESS, $OCF_ERR_GENERIC, $OCF_ERR_ARGS, $OCF_ERR_UNIMPLEMENTED) = (0
 our ($OCF_ERR_PERM, $OCF_ERR_INSTALLED, $OCF_ERR_CONFIGURED, $OCF_NOT_RUNNING) = (4, 5, 6, 7);
 # Specific to Quorate: a stop has failed, and the resource is blocked instead of its node fenced.
 our $OCF_STOP_BLOCKED = 201;
+# Specific to Quorate: a probe cannot tell whether the resource runs. `on-fail` does not apply.
+our $OCF_POSSIBLY_RUNNING = 202;
 # Specific to Quorate: a start has changed nothing, because it was not granted the disk it found.
 our $OCF_OTHER_DISK = 203;
 
@@ -125,8 +127,9 @@ sub become {
 }
 
 # Runs a sub in a child process, like `run_program`. The sub's return value is the exit code.
+# The optional sub $is_cancelled is polled, and ends the wait like a timeout.
 sub in_child {
-    my ($limit_ms, $code) = @_;
+    my ($limit_ms, $code, $is_cancelled) = @_;
     my $until_ms = uptime_ms() + $limit_ms;
     pipe(my $out, my $in) or finish($OCF_ERR_GENERIC, "no pipe can be made: $!");
     my $pid = fork() // finish($OCF_ERR_GENERIC, "no process can be started: $!");
@@ -150,6 +153,7 @@ sub in_child {
             1 while read_more($out, \$text, 0);
             return ($code, $text);
         }
+        last if $is_cancelled && $is_cancelled->();
         pause_ms(1) if defined $more;
     }
     kill 'KILL', -$pid;
@@ -206,6 +210,7 @@ sub meta_data {
     }
     push @lines, '</parameters>', '<actions>';
     for my $action (@{ $agent->{actions} }, { name => 'meta-data', timeout => '5s' }) {
+        next if $action->{unlisted};
         my @known = grep { defined $action->{$_} } qw(name timeout interval depth role);
         push @lines, '<action ' . join(' ', map { "$_=\"$action->{$_}\"" } @known) . '/>';
     }

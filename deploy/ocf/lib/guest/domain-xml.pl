@@ -73,6 +73,7 @@ sub parse_domain {
         name => $name,
         uuid => plain_uuid(text_at($domain, 'uuid')),
         mark => $mark && $mark->{attributes},
+        status => $root->{name} eq 'domstatus' ? $root->{attributes} : {},
         element => $domain,
     };
 }

@@ -29,12 +29,32 @@ sub definition {
         // { error => "$path is no domain XML: " . $@ =~ s/\n//r };
 }
 
-# Returns the names under which the guest may run here: the file may be gone, or edited.
-sub guest_names {
-    my @arrived = grep { $_ && $_->{mark} && ($_->{mark}{key} // '') eq own_key() }
+# Returns libvirt's status of each guest that carries the mark of a migration of this resource.
+sub marked_guests {
+    return grep { $_ && $_->{mark} && ($_->{mark}{key} // '') eq own_key() }
         map { eval { parse_domain($_) } } grep { index($_, own_key()) >= 0 }
         map { slurp("$STATUS_DIRECTORY/$_") // () } grep { /\.xml\z/ } names_in($STATUS_DIRECTORY);
-    my @known = (read_record(own_key()) // (), definition()->{error} ? () : definition(), @arrived);
+}
+
+sub known_guests {
+    return read_record(own_key()) // (), definition()->{error} ? () : definition(), marked_guests();
+}
+
+# A host that has never read the file does not know the guest's name, so any guest of libvirt that
+# belongs to no other resource may be this one. Returns that doubt as a text, or undef.
+sub identity_doubt {
+    return undef if my @known = known_guests();
+    my %is_other = map { $_->{name} => 1 } all_records();
+    my @names = sort grep { !$is_other{$_} } map { $_->{name} } map { qemu_process($_) // () }
+        map { (slurp("$STATUS_DIRECTORY/$_") // '') =~ /^(\d+)/ }
+        grep { /\.pid\z/ } names_in($STATUS_DIRECTORY);
+    return undef if !@names;
+    return definition()->{error} . ", so the running guest $names[0] may be this one";
+}
+
+# Returns the names under which the guest may run here: the file may be gone, or edited.
+sub guest_names {
+    my @known = known_guests();
     return map { $_->{name} } @known if @known;
     # One coincidence could be a typo
     return grep { parameter('config') =~ m{/\Q$_\E\.xml\z} } resource_id();
@@ -43,13 +63,17 @@ sub guest_names {
 # Returns { name, uuid, pid, started } for each QEMU process of the guest.
 sub guest_processes {
     my %is_own = map { $_ => 1 } guest_names();
-    my @remembered = map { +{ /(\w+)=(.*)/g } } split /\n\n/, slurp(processes_file()) // '';
     # An emulator may have any name
     my @named = map { (slurp("$STATUS_DIRECTORY/$_.pid") // '') =~ /^(\d+)/ } keys %is_own;
     my @found = grep { $is_own{ $_->{name} } }
         qemu_processes(), map { qemu_process($_) // () } @named;
     my %seen;
-    return grep { !$seen{ $_->{pid} }++ } @found, grep { is_alive($_) } @remembered;
+    return grep { !$seen{ $_->{pid} }++ } @found, remembered_processes();
+}
+
+sub remembered_processes {
+    return grep { is_alive($_) }
+        map { +{ /(\w+)=(.*)/g } } split /\n\n/, slurp(processes_file()) // '';
 }
 
 # Reads the arguments of no other process, because that blocks while a process waits for a disk.

@@ -6,15 +6,23 @@ my $QUERY_MS = 5_000;
 
 # Returns the output, or undef with the reason in $@.
 sub virsh {
-    my ($limit_ms, @words) = @_;
+    return cancellable_virsh(undef, @_);
+}
+
+sub cancellable_virsh {
+    my ($is_cancelled, $limit_ms, @words) = @_;
     local $ENV{LC_ALL} = 'C';
     my @command = ('virsh', '--quiet', '--connect', parameter('hypervisor'), @words);
-    my ($code, $text) = run_program($limit_ms, @command);
+    my ($code, $text) = in_child($limit_ms, sub { become(@command) }, $is_cancelled);
     return $text =~ s/^\s+|\s+\z//gr if defined $code && $code == 0;
     my $seconds = sprintf '%.0f', $limit_ms / 1000;
-    $@ = defined $code ? join(': ', map { s/^error: //r } grep { /\S/ } split /\n/, $text)
+    $@ = defined $code ? error_line($text)
         : "libvirt has not answered `virsh $words[0]` within $seconds s";
     return undef;
+}
+
+sub error_line {
+    return join ': ', map { s/^error: //r } grep { /\S/ } split /[\r\n]/, $_[0];
 }
 
 sub query_ms {

@@ -71,6 +71,8 @@ function hook(operation, input = domain()) {
   return spawnSync(file, [name, operation, "begin", "-"], options);
 }
 
+const ownKey = () =>
+  `guest${config.replaceAll(/[^\w-]/g, (one) => `%${one.charCodeAt(0).toString(16)}`)}`;
 const hasEnded = (child) => expect.poll(() => child.signalCode).toBe("SIGTERM");
 
 test.each([
@@ -93,8 +95,7 @@ test.each([
   ["whose file names another guest", () => fs.writeFileSync(config, domain().replace(name, "x"))],
 ])("a guest that arrives on a host %s is known by its mark", async (_, damage) => {
   damage();
-  const key = `guest${config.replaceAll(/[^\w-]/g, (one) => `%${one.charCodeAt(0).toString(16)}`)}`;
-  const status = `<domstatus>${domain(MARK(key)).replace(/<\?.*/, "")}</domstatus>`;
+  const status = `<domstatus>${domain(MARK(ownKey())).replace(/<\?.*/, "")}</domstatus>`;
   fs.writeFileSync(join(root, "run/libvirt/qemu/any.xml"), status);
   const qemu = await launch();
   expect(await agent("migrate_from")).toEqual({ code: 0 });
@@ -219,4 +220,80 @@ test.each([
   expect(hook("prepare").status).toBe(status);
   program("quorate", "exit 102");
   expect(hook("prepare").status).toBe(status);
+});
+
+test("a host that has never read the file does not take an unknown guest for stopped", async () => {
+  const elsewhere = join(root, "other.xml");
+  fs.renameSync(config, elsewhere);
+  const codes = async () => [(await agent("monitor")).code, (await agent("stop")).code];
+  expect(await codes()).toEqual([7, 0]);
+  const qemu = await launch();
+  fs.writeFileSync(join(root, `run/libvirt/qemu/${name}.pid`), String(qemu.pid));
+  expect(await codes()).toEqual([202, 201]);
+  expect((await agent("monitor")).reason).toMatch(/No such file.*may be this one/);
+  // It turns out to be another resource's guest
+  await agent("monitor", { config: elsewhere });
+  expect([await codes(), qemu.signalCode]).toEqual([[7, 0], null]);
+});
+
+/** Leaves one end of a migration as libvirt shows it. Returns a reader of the changing commands. */
+function migrationEnd({ target, arrival, state }) {
+  const mark = MARK(ownKey()).replace('"n1"', `"${target}" arrival="${arrival}"`);
+  const [, kind, reason] = /(\w+) \((.*)\)/.exec(state.replace("migrating", "migration"));
+  const status = `<domstatus state='${kind}' reason='${reason}'>${domain(mark)}</domstatus>`;
+  fs.writeFileSync(join(root, "run/libvirt/qemu/any.xml"), status);
+  fs.writeFileSync(join(root, "calls"), "");
+  program("virsh", `[ $4 = domstate ] && echo '${state}' || printf '%s ' $4 >>${root}/calls`);
+  return () => fs.readFileSync(join(root, "calls"), "utf8").trim();
+}
+
+test.each([
+  [
+    "a source that is the sole copy resumes",
+    "n2",
+    "resume",
+    "paused (migrating)",
+    true,
+    0,
+    "resume metadata",
+  ],
+  ["any other source waits", "n2", "resume", "paused (migrating)", false, 0, ""],
+  ["a pause by hand stays", "n2", "paused", "paused (user)", true, 0, "metadata"],
+  ["a source whose target may have run fails", "n2", "running", "paused (migrating)", true, 1, ""],
+  ["an arrival that never ran is no copy", "n1", "resume", "paused (user)", true, 7, ""],
+  ["a running arrival loses its mark", "n1", "resume", "running (unpaused)", false, 0, "metadata"],
+])("after a failed migration, %s", async (_, target, arrival, state, isSole, code, commands) => {
+  await launch();
+  const calls = migrationEnd({ target, arrival, state });
+  const result = await agent("monitor", isSole ? { CRM_meta_sole_copy: "true" } : {});
+  expect([result.code, calls()]).toEqual([code, commands]);
+});
+
+test("migrate_from resumes an arrival that the source could not", async () => {
+  await launch();
+  const calls = migrationEnd({ target: "n1", arrival: "resume", state: "paused (user)" });
+  expect([(await agent("migrate_from")).code, calls()]).toEqual([0, "resume metadata"]);
+});
+
+test("a stop ends the leftover of a migration without libvirt", async () => {
+  const qemu = await launch();
+  const calls = migrationEnd({ target: "n1", arrival: "resume", state: "paused (migrating)" });
+  expect([(await agent("stop")).code, calls()]).toEqual([0, ""]);
+  await hasEnded(qemu);
+});
+
+test("validation names a missing or stopped libvirt, and a missing CPU feature", async () => {
+  const qemu = await launch();
+  const rejection = (reason) => ({ code: 5, reason: expect.stringMatching(reason) });
+  fs.writeFileSync(
+    config,
+    domain().replace("<devices>", "<cpu check='full'><model>EPYC</model></cpu>$&"),
+  );
+  program("virsh", "[ $4 = domstate ] || { echo 'error: the CPU is incompatible: svm'; exit 1; }");
+  expect(await agent("validate-all")).toEqual(rejection(/needs the CPU model EPYC: .*svm/));
+  program("virsh", "echo 'error: Failed to connect socket'; exit 1");
+  expect(await agent("validate-all")).toEqual(rejection(/libvirt cannot be used: Failed to/));
+  fs.rmSync(join(root, "bin/virsh"));
+  expect(await agent("validate-all")).toEqual(rejection(/couldn't find command: virsh/));
+  expect([(await agent("monitor")).code, qemu.signalCode]).toEqual([0, null]);
 });
