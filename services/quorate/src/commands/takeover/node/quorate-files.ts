@@ -9,6 +9,7 @@ import { CONFIG_DIRECTORY } from "@quorate/setup";
 import { importCluster } from "../../import/import-cluster.ts";
 import type { ImportReport } from "../../import/import-report.ts";
 import { localMachine } from "../../import/local-machine.ts";
+import { removeGuestHook } from "./guest-hook.ts";
 import { inPrivateDirectory } from "./pacemaker-tools.ts";
 import { runProgram } from "./run-program.ts";
 import { QUORATE_AGENT_STATE } from "./swap-services.ts";
@@ -58,10 +59,11 @@ export async function writeQuorateFiles(
 
 /**
  * Moves the configuration and the data into `undone-TIME` subdirectories, so that no Quorate starts
- * beside Pacemaker, and gives Pacemaker its tools back.
+ * beside Pacemaker, and gives Pacemaker its tools and guests back.
  */
 export async function retireQuorateFiles(): Promise<void> {
   await restoreTools();
+  await removeGuestHook();
   await setAside(CONFIG_DIRECTORY, GENERATED);
   const data = await entriesOf(DATA_DIRECTORY);
   await setAside(
