@@ -107,6 +107,12 @@ export {
   twoNodeGaps,
 } from "./preflight/two-node-gaps.ts";
 export type { FailoverFindings, MachineFault, StartCheck } from "./preflight/failover-findings.ts";
+export {
+  DEBIAN_GUEST_AGENT,
+  failsReadiness,
+  guestFindings,
+  isGuest,
+} from "./preflight/guest-findings.ts";
 export { setupFindings } from "./preflight/setup-findings.ts";
 export { failoverFindings } from "./preflight/failover-findings.ts";
 export {

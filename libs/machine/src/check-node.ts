@@ -1,11 +1,13 @@
 /**
  * The node check: gathers the facts that decide whether this machine could take over resources and
- * fence its peers. Unlike `gatherFacts` it sends nothing to the network, so it can be repeated.
+ * fence its peers. Unlike `gatherFacts` it probes no address, so it can be repeated. Its only use
+ * of the network is a login to libvirt on the targets of migrations.
  */
 import type { Cib } from "@quorate/cib";
 import { type Fact, type AgentNeed, type NodeFacts, mayRunOn } from "@quorate/health";
 import { type AgentPlaces, agentPlacesOf, findOcfAgent } from "./agents.ts";
 import { type DeviceWithSecrets, fenceSecretFacts } from "./check-fence-secrets.ts";
+import { type GuestNeed, guestFacts } from "./check-guests.ts";
 import { type StartNeed, VALIDATE_MS_MAX, startFacts } from "./check-start.ts";
 import { type Machine, commonFacts } from "./gather-facts.ts";
 import { pvfs2Facts } from "./inspect-pvfs2.ts";
@@ -23,6 +25,8 @@ export interface NodeCheckOptions extends Machine {
   readonly fenceDevices: readonly DeviceWithSecrets[];
   /** The CIB whose PVFS2 servers are checked. Default: none. */
   readonly pvfs2?: Pick<Cib, "root"> | null;
+  /** The virtual machines that may run here. Default: none. */
+  readonly guests?: readonly GuestNeed[];
   readonly watchdogDevice?: string | null;
   readonly wallMs: number;
 }
@@ -31,16 +35,17 @@ export async function checkNode(options: NodeCheckOptions): Promise<NodeFacts> {
   const { node, needs, paths, run, pvfs2 = null, watchdogDevice = null, wallMs: atMs } = options;
   const inspector = createInspector(run, START_LIMIT_MS);
   const places = agentPlacesOf({ node, paths });
-  const [common, ofPvfs2, fenceSecrets, starts, watchdog] = await Promise.all([
+  const [common, ofPvfs2, fenceSecrets, starts, watchdog, guests] = await Promise.all([
     commonFacts(inspector, options, (need) => mayRunOn(need, node)),
     pvfs2 === null ? {} : pvfs2Facts(inspector, pvfs2),
     fenceSecretFacts(inspector, options.fenceDevices, places),
     startFacts(inspector, options.starts, { places, atMs }),
     watchdogDevice === null ? ("unknown" as const) : inspectWatchdog(watchdogDevice, run),
+    guestFacts(inspector, options.guests ?? [], places),
   ]);
   const agents = await absentAgents(needs.agents, places);
   const { problems } = inspector;
-  return { ...common, ...ofPvfs2, agents, atMs, starts, fenceSecrets, watchdog, problems };
+  return { ...common, ...ofPvfs2, agents, atMs, starts, fenceSecrets, watchdog, guests, problems };
 }
 
 async function absentAgents(

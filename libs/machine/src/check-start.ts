@@ -19,6 +19,7 @@ import { destinationsIn, missingPathsIn } from "./validation/link-destinations.t
 export interface StartNeed extends AgentCall {
   /** True if it runs here. Its validation then only shows which complaints do not matter. */
   readonly isRunning?: boolean;
+  readonly canMigrate?: boolean;
   /** Returns the secrets of the whole CIB, which an `id-ref` can give a harmless name. */
   readonly secrets?: () => readonly string[];
   readonly prerequisites: () => readonly Prerequisite[];

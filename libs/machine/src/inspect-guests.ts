@@ -1,14 +1,12 @@
 /** Finds the dangers of guests under Debian's agent, which has no hook and checks no disk. */
 import { readdir } from "node:fs/promises";
 import { basename, join } from "node:path";
-import type { AgentNeed, NodeFacts } from "@quorate/health";
+import { type AgentNeed, DEBIAN_GUEST_AGENT, type NodeFacts } from "@quorate/health";
 import type { AgentCall } from "./agent-validator.ts";
-
-const DEBIAN_AGENT = "ocf:heartbeat:VirtualDomain";
 
 /** Returns the same guest under Quorate's agent, whose validation reads its XML file, or null. */
 export function asOwnGuest<Call extends AgentCall>(call: Call): Call | null {
-  if (call.name !== DEBIAN_AGENT) return null;
+  if (call.name !== DEBIAN_GUEST_AGENT) return null;
   return { ...call, provider: "quorate", name: "ocf:quorate:VirtualDomain" };
 }
 
@@ -17,7 +15,7 @@ export async function autostartHazards(
   needs: readonly AgentNeed[],
   etc = "/etc",
 ): Promise<NodeFacts["unitHazards"]> {
-  const guests = needs.filter(({ name }) => name === DEBIAN_AGENT);
+  const guests = needs.filter(({ name }) => name === DEBIAN_GUEST_AGENT);
   if (guests.length === 0) return [];
   const names = new Set(
     guests.flatMap(({ resource, parameters }) => [
@@ -30,7 +28,7 @@ export async function autostartHazards(
     .map((link) => basename(link, ".xml"))
     .filter((guest) => names.has(guest))
     .map((guest) => ({
-      agent: DEBIAN_AGENT,
+      agent: DEBIAN_GUEST_AGENT,
       text: `libvirt's autostart boots a second copy of the guest ${guest} with this host`,
       remedy: `virsh autostart --disable ${guest}`,
     }));

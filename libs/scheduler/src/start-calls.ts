@@ -11,6 +11,8 @@ export interface StartCall {
   /** After the rules for this node, and including secrets. */
   readonly parameters: Readonly<Record<string, string>>;
   readonly meta: Readonly<Record<string, string>>;
+  /** Set if it may migrate live. */
+  readonly canMigrate?: true;
 }
 
 /**
@@ -34,6 +36,7 @@ export function startCalls(
     calls.set(leaf.configId, {
       parameters: Object.fromEntries(resourceParameters(cluster, leaf, context)),
       meta: Object.fromEntries(cloneMeta(leaf)),
+      ...(leaf.definition.allowMigrate && { canMigrate: true }),
     });
   }
   return calls;

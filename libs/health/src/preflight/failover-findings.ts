@@ -5,6 +5,7 @@
 import type { Finding } from "../condition.ts";
 import { judgedStarts } from "./check-starts.ts";
 import { faultsOf } from "./checks.ts";
+import { guestFindings } from "./guest-findings.ts";
 import { groupBy } from "./lists.ts";
 import type { Fact } from "./node-facts.ts";
 import { type PreflightInput, siteOf } from "./preflight-input.ts";
@@ -85,7 +86,10 @@ export function failoverFindings(input: PreflightInput, nowMs: number): Failover
         atMs: checkedAtMs(tool.node),
       }),
     ),
-    setupFindings: setupFindings(site.needs.agents, site.workers),
+    setupFindings: [
+      ...setupFindings(site.needs.agents, site.workers),
+      ...guestFindings(site.needs.agents, site.workers),
+    ],
     pvfs2Warnings: pvfs2Warnings(site.workers),
     startChecks: starts
       .filter(({ outcome }) => outcome !== "failed")

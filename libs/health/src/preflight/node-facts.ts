@@ -109,6 +109,22 @@ const NODE_FACTS = {
   pvfs2Faults: ["string"],
   /** A digest of the servers, paths and handles in each PVFS2 configuration. Reported likewise. */
   pvfs2Layouts: [{ path: "string", digest: "string" }],
+  /** The virtual machines that may run here. Only node checks since 0.8.0 report this. */
+  guests: [
+    {
+      resource: "string",
+      /** Why its XML file cannot be used. */
+      fileError: { orNull: "string" },
+      /** A digest of each part of its definition that must be equal on all hosts. */
+      parts: [{ name: "string", digest: "string" }],
+      /** Its name, if libvirt starts it at boot. */
+      autostart: { orNull: "string" },
+      /** The host's CPU model, if the guest may migrate, and sees that model unchanged. */
+      processor: { orNull: "string" },
+      /** The targets of a migration whose libvirt cannot be reached from here. */
+      unreachable: [{ target: "string", cause: "string" }],
+    },
+  ],
   fenceAgents: [
     {
       agent: "string",

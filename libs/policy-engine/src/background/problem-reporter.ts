@@ -56,6 +56,14 @@ const OF_READINESS: ReadonlySet<string> = new Set([
   "crm-tools-missing",
   "lustre-setup",
   "nfs-setup",
+  "guest-migration",
+  "guest-mismatch",
+  "guest-cpu",
+  "guest-autostart",
+  "guest-file",
+  "guest-unguarded",
+  "guest-needs-libvirt",
+  "guest-pause-unseen",
 ]);
 
 export interface ProblemSources {

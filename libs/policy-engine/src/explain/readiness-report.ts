@@ -7,7 +7,10 @@ import type { Move } from "./node-loss.ts";
 export type Verdict = "yes" | "no" | "unknown";
 
 export interface Readiness {
-  /** The worst verdict of `nodes`, `domains` and `asked`. */
+  /**
+   * The worst verdict of `nodes`, `domains` and `asked`. Also "no" if guests could not migrate, or
+   * differ between their hosts: the first of `warnings` then has the cause.
+   */
   readonly verdict: Verdict;
   /** One entry for each node that is up, sorted by name. */
   readonly nodes: readonly NodeReadiness[];

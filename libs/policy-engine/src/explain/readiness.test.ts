@@ -1,5 +1,6 @@
 import { type Cib, applyOperation, parseCib, serializeCib, withClusterStop } from "@quorate/cib";
 import { DEVICE_CHECK_ATTRIBUTE, formatDeviceCheck } from "@quorate/fencing-gateway";
+import { finding } from "@quorate/health";
 import { type FenceRecord, changeNodeState, setNodeStatus } from "@quorate/replica";
 import { schedule, simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
 import { expect, test } from "vitest";
@@ -560,4 +561,11 @@ test.each([
   const readiness = readinessOf({ resources, attributes: Object.fromEntries(scores) }, { copies });
   expect(readiness.nodes.map(({ verdict }) => verdict).join(" ")).toBe(verdicts);
   expect(NODES.flatMap((node) => obstaclesToSpare(readiness, node))).toEqual([]);
+});
+
+test("a broken path for migrations fails the verdict, but no failover", () => {
+  const broken = finding("guest-migration", { node: "n2", sources: "n1", cause: "denied" });
+  const { verdict, nodes, warnings } = readinessOf({}, { setupFindings: [broken] });
+  expect([verdict, warnings[0]]).toEqual(["no", broken.text]);
+  expect(nodes.map((node) => node.verdict)).toEqual(["yes", "yes", "yes"]);
 });

@@ -7,6 +7,7 @@ import { type NodeName, type ResourceId, type Result, ok } from "@quorate/core";
 import {
   asynchronousWarnings,
   blocksWork,
+  failsReadiness,
   powerLossFindings,
   replicationFindings,
   unfencedWithoutPower,
@@ -137,7 +138,9 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
   const isShown = ({ cause }: Pick<Blocker, "cause">): boolean => shown.has(cause);
   const spare = [...lacks, ...(input.fenceFaults ?? [])].filter((one) => !isShown(one));
   const others = unfenceable.filter((one) => one.source !== "machine" && !isShown(one));
+  const deciding = setupFindings.filter(failsReadiness);
   const warnings = [
+    ...deciding.map(({ text }) => text),
     ...setupWarnings(simulator),
     ...powerLossFindings(common.unfencedWithoutPower).map(({ text }) => text),
     ...declared.warnings,
@@ -158,7 +161,8 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
   ];
   const verdicts = [...nodes, ...domains].map(({ verdict }) => verdict);
   return {
-    verdict: worstOf([...verdicts, skipped === "" ? "yes" : "unknown"]),
+    verdict:
+      deciding.length > 0 ? "no" : worstOf([...verdicts, skipped === "" ? "yes" : "unknown"]),
     nodes: nodes.map((node) => ({
       ...node,
       obstacles: node.obstacles.map(({ fault: _fault, ...obstacle }) => obstacle),

@@ -17,6 +17,7 @@ export const VERDICTS: Readonly<Record<Verdict, Condition>> = {
   unknown: { label: "Unknown", tone: "warning" },
 };
 const NEEDS_POWER: Condition = { label: "Not after a power loss", tone: "warning" };
+const GUEST_FAULT: Condition = { label: "Guests are not ready", tone: "warning" };
 
 /** Never shows an answer from before the last change. */
 export function ReadinessBadge({ loaded }: { loaded: Loaded<Readiness> }): VNode {
@@ -25,15 +26,19 @@ export function ReadinessBadge({ loaded }: { loaded: Loaded<Readiness> }): VNode
   if (loaded.isOutdated || !loaded.data) return <Badge label="Checking" tone="busy" />;
   const evidence = overallEvidence(loaded.data);
   const without = loaded.data.unavailable.map(({ node, state }) => `${node} (${state})`);
-  const { verdict, unfencedWithoutPower } = loaded.data;
-  const needsPower = verdict === "yes" && unfencedWithoutPower.length > 0;
   return (
     <span>
-      <Badge {...(needsPower ? NEEDS_POWER : VERDICTS[verdict])} />{" "}
+      <Badge {...conditionOf(loaded.data)} />{" "}
       {evidence && <Age label={evidence.level} atMs={evidence.atMs} />}
       {without.length > 0 && <small class="muted"> Not counted on: {without.join(", ")}</small>}
     </span>
   );
+}
+
+function conditionOf({ verdict, unfencedWithoutPower, nodes, domains }: Readiness): Condition {
+  if (verdict === "yes" && unfencedWithoutPower.length > 0) return NEEDS_POWER;
+  const hasFailure = [...nodes, ...domains].some((loss) => loss.verdict === "no");
+  return verdict === "no" && !hasFailure ? GUEST_FAULT : VERDICTS[verdict];
 }
 
 export function ReadinessTable({ nodes }: { nodes: readonly NodeReadiness[] }): VNode {

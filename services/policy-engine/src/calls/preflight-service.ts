@@ -1,6 +1,6 @@
 /** PreflightService: `quorate preflight`. */
 import { type Obstacle, type Readiness, distinctObstacles } from "@quorate/policy-engine";
-import { type PreflightRow, compareRows } from "@quorate/health";
+import { type PreflightRow, compareRows, failsReadiness } from "@quorate/health";
 import { type Logger, rpcHandler } from "@quorate/runtime";
 import {
   type PreflightServiceServer,
@@ -40,9 +40,17 @@ export function createPreflightService(parts: {
 /** Adds the obstacles to a failover that no check of a machine can find. */
 export function withObstacles(
   rows: readonly PreflightRow[],
-  readiness: Pick<Readiness, "nodes">,
+  readiness: Pick<Readiness, "nodes" | "setupFindings">,
 ): readonly PreflightRow[] {
-  const added = distinctObstacles(readiness).flatMap((obstacle) => rowOf(obstacle) ?? []);
+  const added = [
+    ...distinctObstacles(readiness).flatMap((obstacle) => rowOf(obstacle) ?? []),
+    ...(readiness.setupFindings ?? [])
+      .filter(failsReadiness)
+      .map(
+        ({ summary: text, remedy }) =>
+          ({ check: "failover", node: null, level: "error", text, remedy }) as const,
+      ),
+  ];
   const isRefuted = ({ check, level, remedy }: PreflightRow): boolean =>
     level === "ok" && remedy === null && added.some((row) => row.check === check);
   return [...rows.filter((row) => !isRefuted(row)), ...added].toSorted(compareRows);

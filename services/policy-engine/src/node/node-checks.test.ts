@@ -42,6 +42,7 @@ function bench(cib: Cib) {
         wrongTools: [],
         nfsServers: [],
         lustreTargets: [],
+        guests: [],
         pvfs2Faults: [],
         pvfs2Layouts: [],
         devices: [],

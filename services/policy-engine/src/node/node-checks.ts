@@ -13,7 +13,9 @@ import {
   type NodeFacts,
   type PreflightNeeds,
   type Fact,
+  type AgentNeed,
   isFailedStart,
+  isGuest,
   mayRunOn,
   preflightNeeds,
   prerequisitesIn,
@@ -31,7 +33,7 @@ export interface NodeChecks {
 
 export type NodeCheckWork = Pick<
   NodeCheckOptions,
-  "needs" | "starts" | "fenceDevices" | "pvfs2" | "wallMs"
+  "needs" | "starts" | "fenceDevices" | "pvfs2" | "guests" | "wallMs"
 >;
 
 export interface NodeCheckParts {
@@ -39,6 +41,8 @@ export interface NodeCheckParts {
   readonly intervalMs: number;
   readonly cib: () => Cib;
   readonly isWitness: () => boolean;
+  /** The other nodes that are up and may run resources. */
+  readonly peers: () => readonly NodeName[];
   readonly clock: Pick<Clock, "nowMs" | "wallMs">;
   readonly check: (work: NodeCheckWork) => Promise<NodeFacts>;
   /** Receives a digest of the results after every check, or null if they hold nothing. */
@@ -49,7 +53,7 @@ export interface NodeCheckParts {
 interface Plan extends Omit<NodeCheckWork, "starts" | "wallMs"> {
   readonly configuration: XmlElement | null;
   readonly key: string;
-  readonly starts: readonly (StartNeed & { readonly key: string })[];
+  readonly starts: readonly (StartNeed & AgentNeed & { readonly key: string })[];
 }
 
 /** Also the shortest time between two repetitions. */
@@ -82,11 +86,23 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
         return known?.key === key ? [[resource, known]] : [];
       }),
     );
-    return { ...plan, starts };
+    const guests = plan.starts.filter(isGuest).map((guest) => {
+      const peers = guest.canMigrate === true ? parts.peers() : [];
+      return { ...guest, targets: peers.filter((peer) => mayRunOn(guest, peer)) };
+    });
+    const key = [plan.key, ...guests.flatMap(({ resource, targets }) => [resource, ...targets])];
+    return { ...plan, key: key.join(), starts, guests };
   }
 
   async function check(isFresh: boolean): Promise<NodeFacts> {
-    const { key, needs, fenceDevices: devices, pvfs2 = null, starts: all } = update(isFresh);
+    const {
+      key,
+      needs,
+      fenceDevices: devices,
+      pvfs2 = null,
+      guests = [],
+      starts: all,
+    } = update(isFresh);
     const open = all.filter(({ resource }) => {
       const known = results.get(resource)?.facts;
       // Once a running resource has passed, a later complaint about its standbys is a real one
@@ -96,7 +112,7 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
     const starts = open.toSorted((a, b) => urgencyOf(a) - urgencyOf(b)).slice(0, STARTS_MAX);
     const isKnown = !isFresh && machine?.key === key;
     if (!isKnown || starts.length > 0) {
-      const questions = isKnown ? NO_QUESTIONS : { needs, fenceDevices: devices, pvfs2 };
+      const questions = isKnown ? NO_QUESTIONS : { needs, fenceDevices: devices, pvfs2, guests };
       const facts = await parts.check({ ...questions, starts, wallMs: clock.wallMs() });
       if (!isKnown) machine = { key, facts, atMs: clock.nowMs() };
       const keys = new Map(starts.map((one) => [one.resource, one.key]));
@@ -189,6 +205,7 @@ function faultsOf(facts: NodeFacts): readonly unknown[] {
     ...facts.nfsServers,
     ...facts.lustreTargets,
     ...facts.pvfs2Faults,
+    ...facts.guests.flatMap(({ unreachable }) => unreachable.map(({ target }) => target)),
     // An agent's message may differ every time, so only the resource counts
     ...starts.filter(isFailedStart).map(({ resource }) => resource),
     ...problems,
@@ -202,7 +219,15 @@ function hasFault(facts: NodeFacts): boolean {
 /** Includes the disks, because only a comparison between nodes shows that one is wrong. */
 function digestOf(facts: NodeFacts): string | null {
   const { devices, volumeGroups, drbd, pvfs2Layouts } = facts;
-  const results = [...faultsOf(facts), ...devices, ...volumeGroups, ...drbd, ...pvfs2Layouts];
+  const guests = facts.guests.map(({ unreachable: _unreachable, ...guest }) => guest);
+  const results = [
+    ...faultsOf(facts),
+    ...devices,
+    ...volumeGroups,
+    ...drbd,
+    ...pvfs2Layouts,
+    ...guests,
+  ];
   return results.length === 0 ? null : hashOf(results);
 }
 

@@ -21,6 +21,10 @@ export function startNodeChecks(
     intervalMs: config.policyEngine.nodeCheckMinutes * 60_000,
     cib: () => engine.replica.cib,
     isWitness: () => witnessesOf(live.present).includes(node),
+    peers: () =>
+      [...engine.replica.nodes]
+        .flatMap(([name, { condition }]) => (condition === "member" ? [name] : []))
+        .filter((name) => name !== node && !witnessesOf(live.present).includes(name)),
     async check(work) {
       const starter = createProcessStarter(log);
       try {

@@ -141,6 +141,8 @@ function headline(readiness: Readiness, down: readonly Obstacle[]): string {
   if (down.length > 0)
     return `NOT READY: down already: ${namesText(down.flatMap(({ resources }) => resources))}`;
   const deciding = [...nodes, ...domains].filter((one) => one.verdict === verdict);
+  if (verdict === "no" && deciding.length === 0)
+    return "NOT READY: guests could not move as they are: see the first warning";
   const names = namesText(deciding.map(nameOf)) || "some failure domains";
   return verdict === "no"
     ? `NOT READY: a failover would fail for ${names}`
