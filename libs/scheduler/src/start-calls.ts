@@ -36,7 +36,7 @@ export function startCalls(
     calls.set(leaf.configId, {
       parameters: Object.fromEntries(resourceParameters(cluster, leaf, context)),
       meta: Object.fromEntries(cloneMeta(leaf)),
-      ...(leaf.definition.allowMigrate && { canMigrate: true }),
+      ...(leaf.mayMigrate && { canMigrate: true }),
     });
   }
   return calls;

@@ -43,7 +43,8 @@ sub hand_over {
     my ($guest, $target, $session) = @_;
     my @domain = domain_option($guest);
     my @options = split ' ', parameter('migrate_options');
-    my $state = guest_state($guest) // die "$@\n";
+    # The cluster migrates only a sole copy
+    my $state = settle_migration($guest, guest_state($guest), 1) // die "$@\n";
     my $arrival = arrival_for($state, @options);
     my $mark = sprintf '<migration key="%s" target="%s" arrival="%s"/>',
         own_key(), escape($target), $arrival;
@@ -130,11 +131,12 @@ sub is_left_paused {
 
 # Ends what a migration has left behind: its pause and its mark. Returns the guest's new state.
 sub settle_migration {
-    my ($guest, $state) = @_;
+    my ($guest, $state, $is_sole_copy) = @_;
+    return undef if !defined $state;
     my $mark = mark_of($guest);
-    return $state if !defined $state || $mark->{target} eq '';
+    return $state if $mark->{target} eq '';
     if (is_left_paused($state)) {
-        return $state if !is_true(manager_says('sole_copy'));
+        return $state if !$is_sole_copy;
         finish($OCF_ERR_GENERIC, "$guest->{name} is $state, and another copy may have run since")
             if $mark->{arrival} eq 'running' || $mark->{target} eq manager_says('on_node');
         return $state if $mark->{arrival} ne 'resume';

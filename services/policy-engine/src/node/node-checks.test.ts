@@ -22,7 +22,7 @@ function cibOf(resources: string, { history = "", constraints = "" } = {}): Cib 
 }
 
 function bench(cib: Cib) {
-  const state = { cib, nowMs: 0, fails: false };
+  const state = { cib, nowMs: 0, fails: false, peers: ["n2"], targets: [] };
   const rounds: { minute: number; starts: readonly StartNeed[] }[] = [];
   const digests: (string | null)[] = [];
   const checks = createNodeChecks({
@@ -30,9 +30,11 @@ function bench(cib: Cib) {
     intervalMs: 15 * 60_000,
     cib: () => state.cib,
     isWitness: () => false,
+    peers: () => state.peers,
     clock: { nowMs: () => state.nowMs, wallMs: () => state.nowMs },
     onResult: (digest) => void digests.push(digest),
-    check({ starts, wallMs: atMs }) {
+    check({ starts, guests = [], wallMs: atMs }) {
+      state.targets = guests.map(({ targets }) => targets);
       rounds.push({ minute: atMs / 60_000, starts });
       const result = { outcome: state.fails ? "failed" : "passed", detail: `at ${atMs}`, atMs };
       const lists = {
@@ -140,4 +142,16 @@ test("prerequisites follow groups and constraints, but only backwards", async ()
   await checks.facts({ isFresh: true });
   const db = rounds[0]!.starts.find(({ resource }) => resource === "db")!;
   expect(db.prerequisites().map(({ name }) => name)).toEqual(["/b", "/a"]);
+});
+
+test("the paths of a guest that may migrate are checked again when a node joins", async () => {
+  const guest = (id, migrates) =>
+    `<primitive id="${id}" class="ocf" provider="quorate" type="VirtualDomain">
+      <meta_attributes id="${id}-m"><nvpair id="${id}-a" name="allow-migrate" value="${migrates}"/>
+      </meta_attributes></primitive>`;
+  const { checks, state } = bench(cibOf(guest("alder", true) + guest("birch", false)));
+  await checks.facts({ isFresh: false });
+  state.peers = ["n2", "n3"];
+  await checks.facts({ isFresh: false });
+  expect(state.targets).toEqual([["n2", "n3"], []]);
 });
