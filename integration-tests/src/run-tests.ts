@@ -24,6 +24,7 @@ import {
   needsAnsible,
   needsDebianPackage,
   needsLastRelease,
+  needsHypervisor,
   needsPacemaker,
   needsRelease,
   needsRpm,
@@ -151,6 +152,7 @@ function makeMachineImages(files: readonly string[]): void {
     withServers: files.some(needsServers),
     withPacemaker: files.some(needsPacemaker),
     withStorage: files.some(needsStorage),
+    withHypervisor: files.some(needsHypervisor),
     withDebianPackage: files.some(needsDebianPackage),
     withFaketime: files.some(hasClockJumps),
   });

@@ -47,6 +47,11 @@ export function needsStorage(file: string): boolean {
   return file.startsWith("src/systemd/lustre/");
 }
 
+/** True if the file needs libvirt and QEMU. */
+export function needsHypervisor(file: string): boolean {
+  return file.startsWith("src/systemd/guests/");
+}
+
 /** True if the file needs libfaketime. */
 export function hasClockJumps(file: string): boolean {
   return CLOCK_JUMPS.test(file);

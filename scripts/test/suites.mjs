@@ -439,6 +439,9 @@ const SYSTEM = [
   machines("database-upgrade", "both databases of the last release are upgraded", 600, [
     "systemd/database-steps/upgrade",
   ]),
+  machines("guests", "three guests of libvirt: the recipe, and 30 moves and faults", 1000, [
+    "systemd/guests/*",
+  ]),
   machines("harmless-commands", "200 commands that must not disturb PostgreSQL", 300, [
     "systemd/harmless-commands/*",
   ]),

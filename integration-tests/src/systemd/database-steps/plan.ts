@@ -1,6 +1,5 @@
 /** Draws the steps of a run from a seed, or reads them from a list. Pure. */
-import { Prng } from "@quorate/core";
-import { shuffled } from "../year/plan.ts";
+import { type SeededStep, drawSeededSteps, parseSeededSteps } from "../seeded-steps.ts";
 
 /** How often every run has each kind of step. steps.ts and manual-steps.ts describe them. */
 const TIMES = {
@@ -32,36 +31,18 @@ const TIMES = {
   slots: 0,
   events: 0,
 } as const;
-const STEP_SEEDS = 1_000;
 
 export type StepKind = keyof typeof TIMES;
 
-export interface Step {
-  readonly kind: StepKind;
-  /** The seed for random choices within the step. */
-  readonly seed: number;
-}
+export type Step = SeededStep<StepKind>;
 
 /** Returns 30 steps: those that all servers share, and `extra`. */
 export function drawSteps(seed: number, extra: readonly StepKind[]): readonly Step[] {
-  const prng = new Prng(seed);
-  const kinds = Object.entries(TIMES).flatMap(([kind, times]) =>
-    Array.from({ length: times }, () => kind as StepKind),
-  );
-  return shuffled([...kinds, ...extra], prng).map((kind) => ({
-    kind,
-    seed: prng.below(STEP_SEEDS),
-  }));
+  return drawSeededSteps(TIMES, seed, extra);
 }
 
-/** Parses `KIND[:SEED],...`. */
 export function parseSteps(list: string): readonly Step[] {
-  return list.split(",").map((word, index) => {
-    const [, kind = "", seed = index] = /^([a-z-]+)(?::(\d+))?$/.exec(word) ?? [];
-    if (Object.hasOwn(TIMES, kind)) return { kind: kind as StepKind, seed: Number(seed) };
-    const kinds = Object.keys(TIMES).join(", ");
-    throw new Error(`unknown step "${word}": expected KIND or KIND:SEED, with one of ${kinds}`);
-  });
+  return parseSeededSteps(TIMES, list);
 }
 
 export function formatStep({ kind, seed }: Step): string {

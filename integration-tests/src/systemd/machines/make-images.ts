@@ -9,6 +9,7 @@ import { installAnsible } from "./ansible-images.ts";
 import { once } from "./build-image-once.ts";
 import { installPackages, makeBare } from "./debian-images.ts";
 import { installFaketime } from "./faketime.ts";
+import { installHypervisor } from "./hypervisor-packages.ts";
 import { run, typeInto } from "./image-shell.ts";
 import type { Images } from "./images.ts";
 import { installLintian } from "./lintian.ts";
@@ -26,12 +27,13 @@ interface Options {
   readonly withServers: boolean;
   readonly withPacemaker: boolean;
   readonly withStorage: boolean;
+  readonly withHypervisor: boolean;
   readonly withLintian: boolean;
   readonly withFaketime: boolean;
 }
 
 const options = JSON.parse(process.argv[2] ?? "") as Options;
-const { tarball, images, withServers, withLintian, withFaketime } = options;
+const { tarball, images, withServers, withHypervisor, withLintian, withFaketime } = options;
 const debian = `Debian ${selectedDebian().version}`;
 await once(images.bare, `a ${debian} with systemd`, makeBare);
 if (options.withAnsible) {
@@ -50,7 +52,13 @@ if (withFaketime) {
     installFaketime(images.bare, place),
   );
 }
-if (tarball !== "" || withServers || options.withPacemaker || options.withStorage) {
+if (
+  tarball !== "" ||
+  withServers ||
+  withHypervisor ||
+  options.withPacemaker ||
+  options.withStorage
+) {
   await once(images.debian, `a ${debian} with the packages for a cluster`, (root) =>
     installPackages(images.bare, root),
   );
@@ -68,6 +76,11 @@ if (options.withPacemaker) {
 if (options.withStorage) {
   await once(images.storage, "a layer with ZFS and powerman", (place) =>
     installStorage(images.debian, place),
+  );
+}
+if (withHypervisor) {
+  await once(images.hypervisor, "a layer with libvirt and QEMU", (place) =>
+    installHypervisor(images.debian, place),
   );
 }
 if (tarball !== "") {

@@ -1,0 +1,30 @@
+/** How often every run has each kind of step: 30 in all. steps.ts describes them. */
+export const TIMES = {
+  move: 3,
+  standby: 1,
+  "withdrawn-standby": 2,
+  "second-move": 2,
+  "refused-login": 1,
+  "aborted-migration": 1,
+  "restarted-executor": 1,
+  "killed-arrival": 1,
+  "lost-handover": 1,
+  "target-power": 1,
+  "source-power": 1,
+  "host-power": 1,
+  "killed-qemu": 2,
+  "frozen-qemu": 1,
+  "paused-guest": 1,
+  "hung-libvirt": 1,
+  "missing-file": 1,
+  "damaged-file": 1,
+  "unknown-guest": 1,
+  "unfit-hosts": 1,
+  "manual-start": 1,
+  "manual-migration": 1,
+  "maintenance-migration": 1,
+  reboot: 1,
+  "rolling-reboot": 1,
+} as const;
+
+export type StepKind = keyof typeof TIMES;
