@@ -27,6 +27,7 @@ export const TOOLS = {
     failover: bench("the outage after each failure, beside Pacemaker (root)", "failover/main"),
     fencing: tool("each fence driver against faulty devices", "scripts/fencing-matrix/main.ts"),
     domains: bench("readiness with and without failure domains", "domains"),
+    guests: bench("the outage of a virtual machine, beside Pacemaker (root)", "guests/main"),
     idle: bench("the cost of a resting node, beside Pacemaker (root)", "idle/main"),
     log: bench("a node's start and data after a million log entries", "log"),
     mmp: bench("what ext4's mount protection adds to a failover (root)", "mmp"),
