@@ -27,6 +27,8 @@ export interface ResourceOptions {
   readonly detail?: boolean;
   /** If true, the line of a primitive does not name its nodes. */
   readonly stateOnly?: boolean;
+  /** If true, a migration is shown with both its nodes, which Pacemaker's tools do not do. */
+  readonly migrations?: boolean;
 }
 
 export function renderResources(
@@ -126,6 +128,9 @@ function stateText(resource: ResourceView, options: ResourceOptions): string {
     ...holds(resource),
   ];
   if (options.stateOnly === true) return `${words.join(" ")}${flags(notes)}`;
+  const { migration } = resource;
+  if (options.migrations === true && migration !== undefined)
+    return `Migrating ${migration.source} -> ${migration.target}${flags(notes)}`;
   const [node = resource.pendingNode] = resource.nodes;
   if (resource.nodes.length > 1)
     return `${words.join(" ")}${flags(notes)} [ ${resource.nodes.join(" ")} ]`;

@@ -158,6 +158,6 @@ export function warningTexts({ warnings, options, conditions = [] }: ClusterStat
 }
 
 function resourceLines({ resources, nodes }: ClusterStatus, inactive: boolean): string[] {
-  const lines = renderResources(resources, { depth: 1, inactive, nodes });
+  const lines = renderResources(resources, { depth: 1, inactive, nodes, migrations: true });
   return lines.length > 0 ? lines : [inactive ? "  * No resources" : "  * No active resources"];
 }

@@ -46,3 +46,11 @@ test("the warnings of an older node are shown, although they have no condition",
   const status = fakeClusterStatus({ warnings: ["fencing is off"] });
   expect(renderSummary(status, { time })).toContain("Problems:\n  *** fencing is off\n");
 });
+
+test("a migrating guest does not count as active on several nodes", () => {
+  const migration = { source: "n2", target: "n1" };
+  const resources = [{ id: "vm", kind: "primitive", nodes: ["n1", "n2"], migration }];
+  const text = renderSummary(fakeClusterStatus({ resources }), { time });
+  expect(text).toContain("Migrations:\n  * vm: n2 -> n1\n");
+  expect(text).not.toContain("several");
+});

@@ -23,7 +23,7 @@ const UNWANTED = [
   "In progress",
 ] as const;
 const REQUESTED = ["Unmanaged", "Disabled"] as const;
-type State = (typeof UNWANTED)[number] | (typeof REQUESTED)[number] | "Running";
+type State = (typeof UNWANTED)[number] | (typeof REQUESTED)[number] | "Migrating" | "Running";
 
 export function renderSummary(
   status: ClusterStatus,
@@ -39,6 +39,9 @@ export function renderSummary(
   const sections = {
     Problems: problemLines(conditions.filter(isFault), warningTexts(status)),
     "Resources to Watch": UNWANTED.flatMap(stateLines),
+    Migrations: firstOf(byState.get("Migrating") ?? [], ({ id, migration }) =>
+      bullet(1, `${id}: ${migration!.source} -> ${migration!.target}`),
+    ),
     "Pending Fencing Actions": firstOf(pendingFencing, (one) => renderFenceRecords([one], time)),
     "Failed Resource Actions": firstOf(newestFirst, (one) => renderFailedOperations([one], time)),
     "Node List": renderNodes(nodes, { depth: 1, pendingNodes }),
@@ -70,6 +73,7 @@ function stateOf(resource: ResourceStatus, silent: ReadonlySet<string>): State {
   const { nodes, pendingTask } = resource;
   if (resource.blocked) return "Blocked";
   if (resource.failed) return "Failed";
+  if (resource.migration && !nodes.some((node) => silent.has(node))) return "Migrating";
   // A fence device starts elsewhere before its lost node is fenced
   if (nodes.filter((node) => !silent.has(node)).length > 1) return "Active on several nodes";
   if (nodes.some((node) => silent.has(node))) return "On a lost or silent node";

@@ -63,6 +63,7 @@ export function resourceStatusToProto(resource: ResourceStatus): ResourceStatusP
     orphan: resource.orphan,
     pendingTask: resource.pendingTask,
     pendingNode: resource.pendingNode ?? null,
+    migration: resource.migration ?? null,
     children: resource.children.map(resourceStatusToProto),
   };
 }
@@ -82,6 +83,7 @@ export function resourceStatusFromProto(proto: ResourceStatusProto): ResourceSta
     orphan: proto.orphan,
     pendingTask: proto.pendingTask ?? null,
     ...(typeof proto.pendingNode === "string" ? { pendingNode: proto.pendingNode } : {}),
+    ...(proto.migration && { migration: proto.migration }),
     children: proto.children.map(resourceStatusFromProto),
   };
 }

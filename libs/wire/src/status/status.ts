@@ -210,6 +210,8 @@ export interface ResourceStatus {
   readonly pendingTask: string | null;
   /** The node of that operation. `role` and `nodes` change only when it has ended. */
   readonly pendingNode?: string;
+  /** Set for a primitive while it migrates. */
+  readonly migration?: { readonly source: NodeName; readonly target: NodeName };
   readonly children: readonly ResourceStatus[];
 }
 

@@ -31,7 +31,7 @@ export interface NodeRow
 }
 
 /** The instances of a clone share one row. */
-export interface ResourceRow extends Condition {
+export interface ResourceRow extends Condition, Pick<ResourceStatus, "migration"> {
   readonly id: string;
   /** The enclosing clone and group, outermost first. */
   readonly parents: readonly string[];
@@ -102,6 +102,7 @@ function resourceRows(
   return [...byId].flatMap(([id, instances]) => {
     const { kind, agent, promotable } = instances[0]!;
     const leaves = instances.flatMap(leavesOf);
+    const { migration } = leaves.length === 1 ? leaves[0]! : {};
     const row: ResourceRow = {
       id,
       parents,
@@ -109,6 +110,7 @@ function resourceRows(
       agent: agent && [agent.class, agent.provider, agent.type].filter(Boolean).join(":"),
       ...resourceCondition(leaves, unreachable),
       nodes: nodesOf(leaves),
+      ...(migration && { migration }),
       promotedOn: nodesOf(leaves.filter(({ role }) => role === "Promoted")),
       disabled: leaves.every(({ disabled }) => disabled),
     };
@@ -135,6 +137,7 @@ function resourceCondition(
   if (leaves.some(({ failed }) => failed)) return { label: "Failed", tone: "critical" };
   if (active.some(({ nodes }) => nodes.some((node) => unreachable.has(node))))
     return { label: "Unknown", tone: "warning" };
+  if (leaves.some(({ migration }) => migration)) return { label: "Migrating", tone: "busy" };
   if (pending) return { label: pending, tone: "busy" };
   if (leaves.some(({ unmanaged }) => unmanaged)) return { label: "Unmanaged", tone: "off" };
   if (active.length === leaves.length) return { label: "Running", tone: "ok" };

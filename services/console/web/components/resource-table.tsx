@@ -12,7 +12,7 @@ export function ResourceTable({ rows }: { rows: readonly ResourceRow[] }): VNode
     const shown = new Set(rows.map(({ id }) => id));
     return (
       <Table kind="resources" columns={["Resource", "State", "Nodes", "Agent"]}>
-        {rows.map(({ id, parents, label, tone, nodes, promotedOn, agent, kind }) => (
+        {rows.map(({ id, parents, label, tone, nodes, promotedOn, agent, kind, migration }) => (
           <tr key={id}>
             <th scope="row" class={`depth-${parents.filter((parent) => shown.has(parent)).length}`}>
               <a href={href(["resources", id])}>{id}</a>
@@ -21,7 +21,7 @@ export function ResourceTable({ rows }: { rows: readonly ResourceRow[] }): VNode
               <Badge label={label} tone={tone} />
             </td>
             <td>
-              <Links to="nodes" names={nodes} />
+              {migration ? <MigrationEnds {...migration} /> : <Links to="nodes" names={nodes} />}
               {promotedOn.length > 0 && `; promoted on ${promotedOn.join(", ")}`}
             </td>
             <td class="muted">{agent ?? kind}</td>
@@ -30,4 +30,12 @@ export function ResourceTable({ rows }: { rows: readonly ResourceRow[] }): VNode
       </Table>
     );
   }, [rows]);
+}
+
+export function MigrationEnds({ source, target }: NonNullable<ResourceRow["migration"]>): VNode {
+  return (
+    <>
+      from <Links to="nodes" names={[source]} /> to <Links to="nodes" names={[target]} />
+    </>
+  );
 }

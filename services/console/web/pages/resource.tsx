@@ -7,7 +7,7 @@ import type { ResourceDefinition } from "../../src/model/resource-definition.ts"
 import { ActionButton } from "../actions/action-button.tsx";
 import { Badge } from "../components/badge.tsx";
 import { Facts, Page, Section, Table } from "../components/layout.tsx";
-import { ResourceTable } from "../components/resource-table.tsx";
+import { MigrationEnds, ResourceTable } from "../components/resource-table.tsx";
 import { Await, Empty } from "../components/states.tsx";
 import { Links } from "../components/text.tsx";
 import { useCluster } from "../state/cluster.ts";
@@ -48,7 +48,9 @@ export function ResourcePage({ row }: { row: ResourceRow }): VNode {
       {description && <p class="muted">{description}</p>}
       <Facts
         items={{
-          "Runs on": <Links to="nodes" names={nodes} />,
+          ...(row.migration
+            ? { Migrates: <MigrationEnds {...row.migration} /> }
+            : { "Runs on": <Links to="nodes" names={nodes} /> }),
           ...(promotedOn.length > 0 && { "Promoted on": <Links to="nodes" names={promotedOn} /> }),
           [agent ? "Agent" : "Kind"]: agent ?? kind,
           ...(parents.length > 0 && { "Member of": <Links to="resources" names={parents} /> }),

@@ -33,6 +33,7 @@ import {
   WITNESS_STATES,
 } from "@quorate/wire";
 import { type PendingStatus, pendingResources } from "./pending-resources.ts";
+import { runningMigration } from "./running-migration.ts";
 import { waitingNotes, withWaiting } from "./suspected-node-status.ts";
 import { twoNodesStatus } from "./two-nodes-status.ts";
 
@@ -131,6 +132,8 @@ export function clusterStatus(
   // Without quorum, the DC's list may be outdated
   const running = [...probes, ...(haveQuorum ? pendingOperations(replica) : [])];
   const pending = pendingResources(state.resources, running);
+  const migrationOf: ResourceContext["migrationOf"] = (resource) =>
+    haveQuorum ? runningMigration(resource, replica) : undefined;
   const fences = replica.fences.toReversed().map(fenceRecord);
   const voters = presentVoters(engine, node).filter((name) =>
     engine.electorate.voters.includes(name),
@@ -163,7 +166,9 @@ export function clusterStatus(
         ? null
         : { id: replica.view.id, members: replica.view.members.map((member) => member.node) },
     nodes,
-    resources: state.tree.map((tree) => resourceStatus(tree, { state, outlook, pending })),
+    resources: state.tree.map((tree) =>
+      resourceStatus(tree, { state, outlook, pending, migrationOf }),
+    ),
     failedOperations: state.failedOperations,
     failCounts: state.failCounts,
     fencingHistory: fences
@@ -335,6 +340,7 @@ function stateWords(node: NodeState): string {
 
 interface ResourceContext extends Known {
   readonly pending: ReadonlyMap<string, PendingStatus>;
+  readonly migrationOf: (resource: ResourceStatus) => ResourceStatus["migration"];
 }
 
 function resourceStatus(tree: ResourceTree, known: ResourceContext): ResourceStatus {
@@ -374,13 +380,13 @@ function resourceStatus(tree: ResourceTree, known: ResourceContext): ResourceSta
  */
 function primitiveStatus(
   own: ResourceState,
-  { outlook, pending }: ResourceContext,
+  { outlook, pending, migrationOf }: ResourceContext,
 ): ResourceStatus {
   const ids = [own.id, own.configId];
   const isUnstarted = (node: NodeName): boolean => hasFailedStart(outlook.cib, ids, node);
   const failed = own.failed && own.runningOn.length > 0 && own.runningOn.every(isUnstarted);
   const role = failed ? "Unknown" : own.role;
-  return {
+  const status: ResourceStatus = {
     id: own.id,
     kind: "primitive",
     promotable: false,
@@ -396,6 +402,8 @@ function primitiveStatus(
     ...pending.get(own.id),
     children: [],
   };
+  const migration = migrationOf(status);
+  return migration === undefined ? status : { ...status, migration };
 }
 
 function highestRole(roles: readonly ResourceStatus["role"][]): ResourceStatus["role"] {

@@ -81,7 +81,12 @@ export function addResourceCommands(program: Command, cli: Cli): void {
     const { resources, nodes } = await (await cli.client()).status();
     if (outputAs === "json") cli.printJson(resources satisfies readonly ResourceStatus[]);
     else
-      for (const line of renderResources(resources, { depth: 0, inactive: true, nodes }))
+      for (const line of renderResources(resources, {
+        depth: 0,
+        inactive: true,
+        nodes,
+        migrations: true,
+      }))
         cli.printLine(line);
     return EXIT.ok;
   });
