@@ -50,6 +50,8 @@ export interface ReadinessRequest {
   readonly quick?: boolean;
   /** Asks only about losing these domains, nodes, fence devices and resources together. */
   readonly lose?: readonly string[];
+  /** Default: two minutes. */
+  readonly timeoutMs?: number;
 }
 
 export interface ResourceLogRequest {
@@ -72,8 +74,8 @@ export function inspectCalls(client: InspectServiceClient, limits: CallLimits): 
   const analysisMs = analysisLimitMs(limits);
   // The casts only narrow `undefined` away: the decoder sets every absent field to null
   return {
-    async readiness({ quick = false, lose = [] } = {}) {
-      const answer = await unaryCall(client, "readiness", { quick, lose }, analysisMs);
+    async readiness({ quick = false, lose = [], timeoutMs = analysisMs } = {}) {
+      const answer = await unaryCall(client, "readiness", { quick, lose }, timeoutMs);
       if (lose.length === 0 || answer.asked) return readinessFromProto(answer);
       throw new QuorateError(
         "QUORATE_USAGE",

@@ -1,6 +1,6 @@
 /** The answer of `quorate readiness`: would a failover work right now? */
 import type { NodeName, ResourceId, WallMs } from "@quorate/core";
-import type { Finding } from "@quorate/health";
+import type { Finding, MachineFault } from "@quorate/health";
 import type { Move } from "./node-loss.ts";
 
 /** `unknown`: no obstacle was found, but a necessary fact could not be checked. */
@@ -27,6 +27,11 @@ export interface Readiness {
   readonly notChecked: readonly NotChecked[];
   /** The configured nodes on which the verdict does not count, sorted by name. */
   readonly unavailable: readonly UnavailableNode[];
+  /** What the nodes' own checks found, whether or not a failover depends on it. From 0.8.0. */
+  readonly nodeChecks?: {
+    readonly faults: readonly Pick<MachineFault, "node" | "resources" | "cause" | "remedy">[];
+    readonly unchecked: readonly NodeName[];
+  };
   /** The conditions that the node checks have found. Clients get them as `warnings`. */
   readonly setupFindings?: readonly Finding[];
 }

@@ -178,14 +178,18 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
 /** Call after the losses are simulated, which collects the starts without a check. */
 function commonParts(
   simulator: LossSimulator,
-): Pick<Readiness, "atMs" | "notChecked" | "unavailable" | "unfencedWithoutPower"> {
+): Pick<Readiness, "atMs" | "nodeChecks" | "notChecked" | "unavailable" | "unfencedWithoutPower"> {
   const { input, decision, moveEvidence, online } = simulator;
   const { cib, votes, copies = [] } = input;
   const machines = machinesOf(simulator);
   const nodes = machines.filter((name) => votes.witnesses?.includes(name) !== true);
   const cluster = { cib, nodes, online, isPair: machines.length === 2 };
+  const faults = simulator.lacks
+    .filter(({ isDrilled }) => isDrilled !== true)
+    .map(({ node, resources, cause, remedy }) => ({ node, resources, cause, remedy }));
   return {
     atMs: input.nowMs,
+    nodeChecks: { faults, unchecked: input.unchecked ?? [] },
     notChecked: [...moveEvidence.notChecked, ...uncheckedCopies(copies)],
     unavailable: unavailableNodes(decision.state.nodes, votes),
     // The gaps of a pair are obstacles already

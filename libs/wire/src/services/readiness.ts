@@ -35,6 +35,7 @@ export function readinessToProto(readiness: Readiness): ReadinessResponseProto {
     nodes: nodes.map(withProtoVerdict),
     domains: domains.map(withProtoVerdict),
     asked: asked && withProtoVerdict(asked),
+    nodeChecks: readiness.nodeChecks ?? null,
   };
 }
 
@@ -70,6 +71,7 @@ export function readinessFromProto(proto: ReadinessResponseProto): Readiness {
     domains: proto.domains.map((loss) => ({ ...loss, ...outcomeOf(loss) })),
     asked: proto.asked ? { ...proto.asked, ...outcomeOf(proto.asked) } : null,
     unfencedWithoutPower: proto.unfencedWithoutPower,
+    ...(proto.nodeChecks && { nodeChecks: proto.nodeChecks }),
     warnings,
     atMs,
     notChecked,

@@ -19,12 +19,14 @@ import {
   type PollOptions,
   fetchCib,
   pollUntil,
+  writeWarnings,
 } from "@quorate/cli";
 import { localMomentText } from "@quorate/terminal";
 import { placeOfMove } from "@quorate/status-view";
 import { isQuorateError } from "@quorate/core";
 import { blocksWork, decisionFindings } from "@quorate/health";
 import {
+  type Decision,
   type MoveOutlook,
   afterDrbdResync,
   moveOutlook,
@@ -42,10 +44,19 @@ import {
 import { planTransition, explainWithHolds } from "@quorate/policy-engine";
 import { configuredId } from "@quorate/replica";
 import { dcWorkOf, factsOf, planIntents } from "../../targets/local-host.ts";
+import { checkTargets, warnOfUnfitTarget } from "../../targets/move-targets.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
 import { hasNode } from "../../targets/planned-by-command.ts";
 import { unacceptedBlockers } from "../status/wait-blockers.ts";
+import { awaitIdleGuests, hasDeclined, isAnyBusy } from "./await-idle-guests.ts";
 import { awaitCurrentCopies, warnOfLaterSwitchover } from "./await-current-copies.ts";
+import {
+  type MigrationOutcome,
+  failedMigrationsText,
+  migrationOutcomes,
+  movedGuests,
+  pausedMigrationsText,
+} from "./migration-outcome.ts";
 import { refuseUnsafeStop } from "./refuse-unsafe-stop.ts";
 import { ScoreSettling } from "./score-settling.ts";
 
@@ -55,12 +66,17 @@ interface Move {
   readonly request: MoveSpec;
 }
 
+interface AwaitedMove extends Move {
+  readonly migrationsIn: (cib: Cib) => readonly MigrationOutcome[];
+}
+
 const UNFIT_ADVICE =
   "Nothing was changed. Repair that copy, or use --force to risk an outage or lost data";
 const LATE_SCORE_NOTE = "A copy that has just started may have to wait for the next monitor";
 
 /** Implements `--keep`: sets the move constraint and returns without waiting for the move. */
 export async function moveAndKeep(cli: Cli, intent: MoveIntent): Promise<number> {
+  if (intent.kind === "move") await warnOfUnfitTarget(cli, await cli.client(), intent);
   const request = (await performRoutine(cli, [intent])).moves[0]!;
   const move = { cli, client: await cli.client(), request };
   const { resource, node, kind, endMs } = request;
@@ -84,9 +100,19 @@ export async function moveAndWait(
 ): Promise<number> {
   const { environment } = cli;
   const client = await cli.client();
-  const planned = planIntents(cli, await fetchCib(client), [intent]);
+  const before = await awaitIdleGuests(cli, intent, seconds);
+  const planned = planIntents(cli, before, [intent]);
   const [request, withConstraint] = [planned.moves[0]!, makeCib(planned.root)];
-  const move = { cli, client, request };
+  const decision = planTransition(withConstraint, environment.wallMs(), "none");
+  const actions = addedActions(
+    decision,
+    planTransition(before, environment.wallMs(), "none"),
+    request,
+  );
+  const guests = movedGuests(before, actions);
+  const migrationsIn: AwaitedMove["migrationsIn"] = (after) =>
+    migrationOutcomes(guests, { before, after, nowMs: environment.wallMs() });
+  const move = { cli, client, request, migrationsIn };
   if (seconds > 0 && !force) refuseIfVetoed(move, withConstraint);
   const { kind } = outlookOf(move, withConstraint);
   if (seconds > 0 && kind !== "there" && isHeld(withConstraint, move))
@@ -109,10 +135,13 @@ export async function moveAndWait(
     throw new CommandFailure(EXIT.error, `${reason} Use --no-wait to treat this as success`);
   }
   if (seconds > 0 && !force) {
-    const decision = planTransition(withConstraint, environment.wallMs(), "none");
     await refuseUnsafeStop(cli, decision);
     await awaitCurrentCopies(cli, decision, { seconds, advice: UNFIT_ADVICE });
   }
+  const arrivals = actions.flatMap(({ resource, from, to }) =>
+    to === null || to === from ? [] : { resource: configuredId(resource), node: to },
+  );
+  await checkTargets(cli, arrivals, { refuses: seconds > 0 && !force && guests.length > 0 });
   const stop = new AbortController();
   const forget = environment.onInterrupt(() => stop.abort());
   let isSet = false;
@@ -123,13 +152,15 @@ export async function moveAndWait(
     if (!isAwaited) return leave(move, kind);
     const primary = switchedResource(move, withConstraint);
     const found = await awaitMove(move, primary, { seconds, signal: stop.signal });
-    if (found !== null) return await finish(move, found);
+    if (found !== null) return await finishMigrations(move, found);
     if (stop.signal.aborted) {
       const still = `${request.resource} may still be moving ${directionOf(request)}`;
       environment.writeError(`quorate: interrupted: ${still}.\n${remainingConstraintText(move)}\n`);
       return EXIT.interrupted;
     }
-    const why = whyNot(await fetchCib(client), move);
+    const cib = await fetchCib(client);
+    const failure = failedMigrationsText(migrationsIn(cib));
+    const why = failure === null ? whyNot(cib, move) : `Meanwhile, ${failure}`;
     const late = `the move is still in progress after ${seconds} s. ${why}`;
     throw new CommandFailure(EXIT.timeout, `${late}\n${remainingConstraintText(move)}`);
   } catch (error) {
@@ -140,6 +171,18 @@ export async function moveAndWait(
   } finally {
     forget();
   }
+}
+
+/** Leaves out the actions that the cluster has planned for other resources anyway. */
+function addedActions(
+  withMove: Decision,
+  without: Decision,
+  request: MoveSpec,
+): Decision["actions"] {
+  const planned = new Map(without.actions.map(({ resource, to }) => [resource, to]));
+  return withMove.actions.filter(
+    ({ resource, to }) => resource === request.resource || planned.get(resource) !== to,
+  );
 }
 
 /**
@@ -192,7 +235,11 @@ function switchedResource({ cli, request }: Move, cib: Cib): string {
  * Waits for the move, and then for a primary's scores and a promotable standby. Returns null if
  * interrupted or unfinished.
  */
-async function awaitMove(move: Move, primary: string, options: PollOptions): Promise<Found | null> {
+async function awaitMove(
+  move: AwaitedMove,
+  primary: string,
+  options: PollOptions,
+): Promise<Found | null> {
   const { cli, client, request } = move;
   const poll = movePoller(move);
   let settling: ScoreSettling | null = null;
@@ -249,19 +296,62 @@ export async function whyNoStandby(
  * Returns a poll function that returns null while the move is in progress. On a terminal, the
  * function also prints the progress.
  */
-function movePoller({ cli, client, request }: Move): () => Promise<Found | null> {
+function movePoller({
+  cli,
+  client,
+  request,
+  migrationsIn,
+}: AwaitedMove): () => Promise<Found | null> {
   let printed = "";
   return async () => {
     const cib = await fetchCib(client);
     const outlook = outlookOf({ cli, request }, cib);
-    if (outlook.kind !== "coming") return { cib, outlook };
-    const { progress } = outlook;
+    const migrations = migrationsIn(cib);
+    const guests = migrations.map(({ guest }) => guest);
+    const hasFailed = migrations.some(({ failure }) => failure !== null);
+    // Only the DC knows whether it is still migrating a guest, or looking for it after a failure
+    const isOver = outlook.kind !== "coming" || hasFailed;
+    if (isOver && guests.length === 0) return { cib, outlook };
+    if (isOver) {
+      if (await isAnyBusy(client, guests)) return null;
+      const latest = await fetchCib(client, { latest: true });
+      const found = { cib: latest, outlook: outlookOf({ cli, request }, latest) };
+      return hasFailed || found.outlook.kind !== "coming" ? found : null;
+    }
+    // The CIB does not show the pause after a failed migration
+    const mayPause = migrations.some(({ earlierFailure }) => earlierFailure !== null);
+    if (mayPause && (await hasDeclined(client, guests, cib))) return { cib, outlook };
+    const progress = guests.includes(request.resource)
+      ? `moving to ${outlook.places.join(", ")}`
+      : outlook.progress;
     if (cli.environment.isTerminal && progress !== printed) {
       cli.printText(`${request.resource} is ${progress}`);
     }
     printed = progress;
     return null;
   };
+}
+
+/** A failed migration fails the move, even if the resource has reached its target another way. */
+async function finishMigrations(move: AwaitedMove, found: Found): Promise<number> {
+  const { cli, request, migrationsIn } = move;
+  const migrations = migrationsIn(found.cib);
+  const restarted = migrations.filter(({ wasRestarted }) => wasRestarted);
+  if (restarted.length > 0) cli.note({ restarted: restarted.map(({ guest }) => guest) });
+  writeWarnings(
+    cli,
+    restarted.flatMap(({ failure, location }) => (failure === null ? location : [])),
+  );
+  const failure =
+    failedMigrationsText(migrations) ??
+    (found.outlook.kind === "coming" ? pausedMigrationsText(migrations) : null);
+  if (failure === null) return finish(move, found);
+  if (found.outlook.kind === "there") await finish(move, found);
+  else if (isOurs(findById(found.cib.root, moveId(request)), request)) {
+    await remove(cli, undoMoveIntent(request));
+    throw new CommandFailure(EXIT.error, `${failure}\nThe move constraint was removed`);
+  }
+  throw new CommandFailure(EXIT.error, failure);
 }
 
 async function finish(move: Move, { cib, outlook }: Found): Promise<number> {

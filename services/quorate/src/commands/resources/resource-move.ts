@@ -30,7 +30,10 @@ export function addMoveCommands(resource: Command, cli: Cli): void {
     )
     .option("--keep", "keep the constraint until `clear` or the end of --lifetime, and do not wait")
     .option("--promoted", "with --keep: move only the promoted instance of a promotable clone")
-    .option("--force", "promote a copy that is not current, or that its agent has vetoed")
+    .option(
+      "--force",
+      "migrate to a node that fails its check, or promote a copy that is not current or is vetoed",
+    )
     .option("--wait <seconds>", "how long to wait; 0 returns at once", parseSeconds, WAIT_SECONDS)
     .option("--no-wait", "do not wait, and succeed even if the node cannot run the resource yet");
   addChange(cli, move, moveResource);

@@ -5,6 +5,7 @@ import {
   configurationOf,
   equalElements,
   formatVersion,
+  movesInForce,
   withSection,
 } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, fetchCib } from "@quorate/cli";
@@ -22,6 +23,7 @@ import { visibleLine } from "@quorate/terminal";
 import { introducedIssues, refusals } from "@quorate/agent-discovery";
 import type { Issue } from "@quorate/core";
 import { ordersDeletions, refuseIfForbidden, replaceCib } from "../../targets/local-host.ts";
+import { warnOfUnfitTarget } from "../../targets/move-targets.ts";
 import { fetchNodeEvidence } from "../../targets/node-evidence.ts";
 import { perform } from "../../targets/perform-intents.ts";
 import type { Target } from "../../targets/cib-target.ts";
@@ -105,6 +107,10 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
         ...overriddenWrites(change),
       ])
         say(`warning: ${text}`);
+      const earlier = new Map(movesInForce(before).map(({ id, node }) => [id, node]));
+      for (const move of checked === null ? movesInForce(root) : [])
+        if (move.kind === "prefer" && earlier.get(move.id) !== move.node)
+          await warnOfUnfitTarget(cli, target.client, move);
       checked = configurationOf(root);
     }
     const version = await replaceCib(cli, target.client, withSection(before, checked));

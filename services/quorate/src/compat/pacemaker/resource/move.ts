@@ -9,6 +9,7 @@ import type { ResourceGiven } from "./parsed-flags.ts";
 import type { ToolContext } from "../tool.ts";
 import { configuredId, knownNode, resourceId, resourcePath } from "./resolve-resource-and-node.ts";
 import { planIntents, storePlan } from "../../../targets/local-host.ts";
+import { warnOfUnfitTarget } from "../../../targets/move-targets.ts";
 
 export async function place(given: ResourceGiven, context: ToolContext): Promise<number> {
   const kind = given.has("ban") ? "ban" : "move";
@@ -32,6 +33,8 @@ export async function place(given: ResourceGiven, context: ToolContext): Promise
     keepsOlder: true,
   };
   const planned = planIntents(cli, cib, [intent]);
+  if (kind === "move" && !given.has("quiet"))
+    await warnOfUnfitTarget(cli, await cli.client(), intent);
   await storePlan(cli, planned);
   for (const spec of given.has("quiet") ? [] : planned.moves) {
     const { resource, node } = spec;
