@@ -105,11 +105,13 @@ function keyOf({ resource, node }: Pick<Refusal, "resource" | "node">): string {
 }
 
 /** A record outlasts its cause for some seconds. */
-function stillApplies(hold: Finding, { resources }: ClusterState): boolean {
+function stillApplies(hold: Finding, { resources, failedOperations }: ClusterState): boolean {
   const copy = resources.find(
     (one) => isNamed(one, hold.resource!) && one.runningOn.includes(hold.node!),
   );
   // The plan shows these, except for a deleted resource, whose orders a client's CIB lacks
   if (isHeldByUser(hold)) return copy?.orphan === true;
+  if (hold.reason === "migration")
+    return failedOperations.some((one) => one.resource === copy?.id && one.node === hold.node);
   return hold.kind !== "resource-unconfirmed" || copy !== undefined;
 }
