@@ -260,7 +260,7 @@ const SYSTEM = [
     "readiness",
     "remote-commands",
   ]),
-  clusters("console", "the web console in Chromium", 380, ["console/*"]),
+  clusters("console", "the web console in Chromium", 520, ["console/*"]),
   clusters("debian-servers", "NATS and Alertmanager of Debian 12 and 13", 180, [
     "debian-servers/*",
   ]),

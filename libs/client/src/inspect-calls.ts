@@ -26,7 +26,7 @@ import type {
 
 export interface InspectCalls {
   /** Simulates the loss of each node and failure domain, and says whether a failover would work. */
-  readiness(request?: ReadinessRequest): Promise<Readiness>;
+  readiness(this: void, request?: ReadinessRequest): Promise<Readiness>;
   /** Adds up the timeouts of a failover. */
   budget(request?: JsonOption): Promise<Budget>;
   /** Says what the cluster would do after hypothetical changes and events. */
