@@ -4,9 +4,9 @@ import { readToolOptions } from "../../../../scripts/parse-dev-script-options.ts
 import type { SystemdMachine } from "../../systemd/machines/machine.ts";
 import { until } from "../../testbed/until.ts";
 import { startPacemakerSite, startQuorateSite } from "./managers.ts";
-import { logEntrySizes, watchMemory } from "./node-usage.ts";
+import { logEntrySizes, newestTerm, watchMemory } from "./node-usage.ts";
 import type { Figure, Measured, Plan, Sample } from "./plan.ts";
-import { startRack } from "./rack.ts";
+import { confineToOneCore, runningOn, startRack } from "./rack.ts";
 import { type Target, targetsOn } from "./targets.ts";
 
 const EDITS = 3;
@@ -25,6 +25,7 @@ const targets = targetsOn(names, size);
 /** The machines that the benchmark itself has switched off. */
 const cut = new Set<SystemdMachine>();
 let dc = await settle();
+if (plan.isOnOneCore) confineToOneCore();
 
 if (rows.includes("playbook")) await measurePlaybook();
 else await (isEased ? measureEased() : measure());
@@ -32,21 +33,56 @@ process.exit(0);
 
 async function measure(): Promise<void> {
   const peakMemory = rows.includes("growth") ? watchMemory(dc) : null;
-  const loaded = await load(targets);
-  report("loadMs", loaded);
-  if (loaded.unfinished === undefined && fenced().length === 0) {
-    dc = await settle();
+  if (await measureLoad()) {
     if (rows.includes("edit")) await measureEdits();
     if (rows.includes("apply")) await measureApply();
-    if (peakMemory !== null) {
-      // The exit code 1 says that some node was too slow with its own checks
-      report("readinessMs", await timeCommand("quorate readiness || [ $? = 1 ]"));
-      report("dcMegabytes", { value: peakMemory() });
-      report("dcFailoverMs", await failOver(dc));
-    }
-    if (rows.includes("failover")) report("failoverMs", await failOver(follower()));
+    // The exit code 1 says that some node was too slow with its own checks
+    if (rows.includes("growth") || rows.includes("readiness"))
+      await repeat("readinessMs", () => timeCommand("quorate readiness || [ $? = 1 ]"));
+    if (peakMemory !== null) report("dcMegabytes", { value: peakMemory() });
+    if (rows.includes("growth") || rows.includes("dc"))
+      await repeat("dcFailoverMs", () => failBack().then(() => failOver(dc)));
+    if (rows.includes("failover"))
+      await repeat("failoverMs", () => failBack().then(() => failOver(follower())));
   }
-  if (rows.includes("cold")) report("coldMs", await coldStart());
+  if (rows.includes("cold")) await repeat("coldMs", coldStart);
+}
+
+/** Returns true if all targets run, and the cluster is whole and idle. */
+async function measureLoad(): Promise<boolean> {
+  const termBefore = isQuorate ? await newestTerm(machines) : null;
+  try {
+    const loaded = await load(targets);
+    report("loadMs", loaded);
+    if (loaded.unfinished !== undefined || fenced().length > 0) return false;
+    dc = await settle();
+    return true;
+  } finally {
+    if (termBefore !== null)
+      report("elections", { value: (await newestTerm(machines)) - termBefore });
+  }
+}
+
+/** Ends early if the limit has ended a measurement. */
+async function repeat(figure: Figure, measureOnce: () => Promise<Measured>): Promise<void> {
+  for (let round = 0; round < plan.repeats; round += 1) {
+    if (round > 0) dc = await settle();
+    const measured = await measureOnce();
+    report(figure, measured);
+    if (measured.unfinished !== undefined) return;
+  }
+}
+
+/** Powers the last victim on, and waits until its targets have returned to it. */
+async function failBack(): Promise<void> {
+  if (cut.size === 0) return;
+  await devices.restorePower();
+  const hasItsTargets = (machine: SystemdMachine): boolean =>
+    runningOn(machine).length === targets.filter(({ home }) => home === machine.name).length;
+  const wait = { timeoutMs: limitMs, pollMs: REST_MS };
+  await until("the targets to return", async () => machines.every(hasItsTargets), wait);
+  cut.clear();
+  dc = await settle();
 }
 
 async function measureEased(): Promise<void> {

@@ -8,15 +8,27 @@ import { oneOf, readToolOptions, whole } from "../../../../scripts/parse-dev-scr
 import { SIGNALS, launch, runProgram } from "../launcher.ts";
 import { printReport, say } from "../output.ts";
 import { commitsOf, installPackages, installedVersions } from "../packages.ts";
-import { type Plan, ROWS, type Sample, type Selection, easedPlan, plansOf } from "./plan.ts";
+import {
+  DEFAULT_ROWS,
+  type Plan,
+  ROWS,
+  type Sample,
+  type Selection,
+  easedPlan,
+  plansOf,
+} from "./plan.ts";
 import { goalLines, renderComparison, renderTable, sampleText } from "./table.ts";
 
 const HELP = `npm run bench -- site [OPTIONS]
 
-  --rows A,B     some of ${ROWS.join(", ")} (default: all)
+  --rows A,B     some of ${DEFAULT_ROWS.join(", ")}
+                 (default: all these); also readiness, and dc for the DC's loss
   --targets N    the size that is compared with Pacemaker (default: 1000)
   --largest N    the size of the row growth (default: 4000)
   --runs N       how often each cluster is set up and measured (default: 1)
+  --repeats N    how often each cluster repeats its readiness, failovers and
+                 cold start, which saves setups and loads (default: 1)
+  --one-core     confine all machines to one core after their setup
   --limit S      seconds after which a time counts as "more than" (default: 180);
                  a size above --targets gets proportionally more
   --no-peer      measure only Quorate
@@ -32,10 +44,12 @@ configured, and edits with all targets configured but the others not started.
 const TARGETS_MIN = 50;
 
 const values = readToolOptions({
-  rows: { type: "string", default: ROWS.join(",") },
+  rows: { type: "string", default: DEFAULT_ROWS.join(",") },
   targets: { type: "string", default: "1000" },
   largest: { type: "string", default: "4000" },
   runs: { type: "string", default: "1" },
+  repeats: { type: "string", default: "1" },
+  "one-core": { type: "boolean", default: false },
   limit: { type: "string", default: "180" },
   "no-peer": { type: "boolean", default: false },
   "no-tenth": { type: "boolean", default: false },
@@ -51,6 +65,8 @@ const selection: Selection = {
   targets: whole("--targets", values.targets, TARGETS_MIN),
   largest: whole("--largest", values.largest, TARGETS_MIN),
   limitMs: 1_000 * whole("--limit", values.limit, 1),
+  repeats: whole("--repeats", values.repeats, 1),
+  isOnOneCore: values["one-core"],
   withPeer: !values["no-peer"],
   withTenth: !values["no-tenth"],
   commits: commitsOf(values.against),

@@ -1,4 +1,4 @@
-/** Measures the memory and the log of one Quorate node from outside. */
+/** Measures the memory, the log and the term of Quorate nodes from outside. */
 import { copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { openStore } from "@quorate/runtime";
@@ -50,4 +50,13 @@ export async function logEntrySizes(
     await store.close();
     rmSync(dir, { recursive: true });
   }
+}
+
+/** Returns the highest Raft term in the journals of the running machines. */
+export async function newestTerm(machines: readonly SystemdMachine[]): Promise<number> {
+  const command = `journalctl --quiet -o cat -u quorate-policy-engine | sed -n '/"raft"/p'`;
+  const texts = await Promise.all(machines.flatMap((one) => (one.isOn() ? one.must(command) : [])));
+  const terms = [...texts.join("").matchAll(/"term":(\d+)/g)].map(([, term]) => Number(term));
+  if (terms.length === 0) throw new Error("no journal shows a Raft term");
+  return Math.max(...terms);
 }

@@ -1,8 +1,21 @@
 /** What the benchmark asks of one cluster, and the samples that it gets back. */
 
 export const NODES = 5;
-export const ROWS = ["load", "edit", "failover", "cold", "growth", "apply", "playbook"] as const;
+/** `readiness` and `dc` are single measures of `growth`, at the size of `--targets`. */
+export const ROWS = [
+  "load",
+  "edit",
+  "failover",
+  "cold",
+  "growth",
+  "apply",
+  "playbook",
+  "readiness",
+  "dc",
+] as const;
 export type Row = (typeof ROWS)[number];
+const COMPARED_ROWS: readonly Row[] = ["load", "edit", "failover", "cold"];
+export const DEFAULT_ROWS: readonly Row[] = [...COMPARED_ROWS, "growth", "apply", "playbook"];
 /** `against` is Quorate at a commit of `--against`. */
 export type System = "quorate" | "against" | "pacemaker";
 
@@ -20,10 +33,15 @@ export interface Plan {
    * with only the victim's targets, and the edits with all targets configured but none started.
    */
   readonly isEased: boolean;
+  /** How often the cluster repeats its readiness, its failovers and its cold start. */
+  readonly repeats: number;
+  /** If true, all machines share one core from the load on. */
+  readonly isOnOneCore: boolean;
 }
 
 export type Figure =
   | "loadMs"
+  | "elections"
   | "updateMs"
   | "disableMs"
   | "logBytes"
@@ -47,7 +65,7 @@ export interface Sample extends Measured, Pick<Plan, "system" | "commit" | "targ
   readonly figure: Figure;
 }
 
-export interface Selection {
+export interface Selection extends Pick<Plan, "repeats" | "isOnOneCore"> {
   readonly rows: readonly Row[];
   /** The size that is compared with Pacemaker. Edits are also compared with a tenth of it. */
   readonly targets: number;
@@ -68,7 +86,7 @@ export function tenthOf(targets: number): number {
 /** The commits and the checkout take turns to go first, so that a drift favours none. */
 export function plansOf(selection: Selection, run: number): readonly Plan[] {
   const { rows, targets, largest, limitMs, withPeer, withTenth, commits } = selection;
-  const compared = ROWS.filter((row) => !["growth", "apply", "playbook"].includes(row));
+  const { repeats, isOnOneCore } = selection;
   const plan = (system: System, size: number, its: readonly Row[]): Plan => {
     const selected = its.filter((row) => rows.includes(row));
     return {
@@ -77,6 +95,8 @@ export function plansOf(selection: Selection, run: number): readonly Plan[] {
       rows: selected,
       limitMs: limitMs * Math.max(1, size / targets),
       isEased: false,
+      repeats,
+      isOnOneCore,
     };
   };
   const ofGrowth = rows.includes("growth")
@@ -92,8 +112,8 @@ export function plansOf(selection: Selection, run: number): readonly Plan[] {
   };
   return [
     plan("quorate", tenthOf(targets), withTenth ? ["edit"] : []),
-    plan("quorate", targets, compared),
-    plan("pacemaker", targets, withPeer ? compared : []),
+    plan("quorate", targets, [...COMPARED_ROWS, "readiness", "dc"]),
+    plan("pacemaker", targets, withPeer ? COMPARED_ROWS : []),
     ...ofGrowth,
     plan("quorate", targets, ["playbook"]),
   ]

@@ -1,6 +1,8 @@
 /** Five machines with the targets' agent. The targets are observed without asking the cluster. */
-import { copyFileSync, existsSync, mkdirSync, readdirSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { currentGroupOfRun } from "../../systemd/machines/control-group.ts";
 import type { SystemdMachine } from "../../systemd/machines/machine.ts";
 import { type FenceDevices, bootMachines } from "../failover/fence-devices.ts";
 import { NODES } from "./plan.ts";
@@ -24,7 +26,24 @@ export async function startRack(): Promise<Rack> {
   return { dir: rack.dir, machines, devices, running: () => machines.flatMap(runningOn) };
 }
 
-function runningOn(machine: SystemdMachine): readonly string[] {
+export function runningOn(machine: SystemdMachine): readonly string[] {
   const dir = join(machine.root, "run/targets");
   return machine.isOn() && existsSync(dir) ? readdirSync(dir) : [];
+}
+
+/** Confines the machines' processes, and this one, from which machines that boot later inherit. */
+export function confineToOneCore(): void {
+  const status = readFileSync("/proc/self/status", "latin1");
+  const core = /^Cpus_allowed_list:\s*(\d+)/m.exec(status)![1]!;
+  const group = currentGroupOfRun();
+  const pids = readdirSync(group, { recursive: true, encoding: "utf8" })
+    .filter((path) => path.endsWith("/cgroup.procs"))
+    .flatMap((path) => readFileSync(join(group, path), "latin1").match(/[1-9]\d*/g) ?? []);
+  if (pids.length === 0) throw new Error(`found no process of a machine in ${group}`);
+  for (const pid of [String(process.pid), ...pids]) {
+    const words = ["--all-tasks", "--pid", "--cpu-list", core, pid];
+    const { status: code, stderr } = spawnSync("taskset", words, { encoding: "utf8" });
+    if (code !== 0 && existsSync(`/proc/${pid}`))
+      throw new Error(`taskset cannot confine process ${pid}: ${stderr}`);
+  }
 }

@@ -7,6 +7,7 @@ const TITLES: Readonly<Record<Figure, string>> = {
   disableMs: "`resource disable`",
   logBytes: "log per edit, at most",
   loadMs: "load and start",
+  elections: "elections in a load, at most",
   failoverMs: "fail over a fifth",
   dcFailoverMs: "fail over a fifth, from the DC",
   coldMs: "cold start",
@@ -50,7 +51,7 @@ export function renderComparison(all: readonly Sample[], commit: string): string
       const isBound = base.unfinished !== undefined || ours.unfinished !== undefined;
       const ratio = isBound ? "unknown" : ratioText(ours.value, base.value);
       const cells = [base, ours].map((one) => cellOf(one) + rangeOf(runsOf(samples, one)));
-      return [[TITLES[figure], String(size), ...cells, ratio]];
+      return [[TITLES[figure], String(size), ...cells, figure === "elections" ? "" : ratio]];
     }),
   );
   return table([["", "targets", commit, "Quorate", "ratio"], ...rows]);
@@ -91,6 +92,7 @@ export function goalLines(
       2,
     ),
     ...againstTenth("checkMs", largest, 12),
+    ...within("elections", 0),
     ...within("dcMegabytes", DC_MEGABYTES_MAX),
   ];
 }
@@ -145,6 +147,7 @@ function rangeOf(runs: readonly Sample[]): string {
 function cellOf(sample: Sample | null): string {
   if (sample === null) return "";
   const { figure, value, unfinished, isEased } = sample;
+  if (figure === "elections") return String(value);
   if (figure === "logBytes") return `${value} bytes`;
   if (figure === "dcMegabytes") return `${Math.round(value)} MB`;
   const bound = unfinished === undefined ? "" : "more than ";
