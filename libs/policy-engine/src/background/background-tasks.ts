@@ -20,12 +20,14 @@ import { type PerformTask, NodeTasks } from "./node-tasks.ts";
 import { RollingDriver, type RollingPorts } from "./rolling-driver.ts";
 import { type FindSharedNodes, SharedNodeWatch } from "./shared-node-watch.ts";
 import type { TaskContext } from "./task-context.ts";
+import { type ProbeDisk, WriteProbe } from "./write-probe.ts";
 
 export interface BackgroundPorts {
   readonly housekeeping: Housekeeping;
   /** Returns this node's current findings, such as a full disk. */
   readonly findOwnProblems: () => Iterable<Finding>;
   readonly alarms: AlarmPorts;
+  readonly probeDisk: ProbeDisk;
   readonly deviceChecks: DeviceCheckPorts;
   readonly networkFile: NetworkFilePorts;
   /** If absent, this node sends no crash reports. */
@@ -46,11 +48,15 @@ export class BackgroundTasks {
   readonly problems: ProblemReporter;
   readonly readiness: ReadinessWatch;
   readonly recipients: RecipientCoverage;
+  /** The stalled disks, for the status. Never record them: see write-probe.ts. */
+  readonly stalls: AlarmPorts["stalls"];
   readonly #cancelTimers: readonly (() => void)[];
 
   constructor(context: TaskContext, ports: BackgroundPorts) {
     const { timers } = context;
-    this.alarms = new AlarmWatch(context, ports.alarms);
+    const writeProbe = new WriteProbe(context, ports.probeDisk);
+    this.stalls = () => writeProbe.addTo(ports.alarms.stalls());
+    this.alarms = new AlarmWatch(context, { ...ports.alarms, stalls: this.stalls });
     this.attributes = new AttributeWriter(context);
     this.readiness = new ReadinessWatch(context, ports.evaluateReadiness ?? (() => {}));
     this.recipients = new RecipientCoverage(context, this.attributes);
@@ -74,6 +80,7 @@ export class BackgroundTasks {
       ...watches,
       this.readiness,
       sharing,
+      writeProbe,
       new ReplicationWatch(context, this.attributes, ports.checkReplication),
       this.problems,
       new MoveLeaseWatch(context),

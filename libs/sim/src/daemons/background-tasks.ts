@@ -56,6 +56,12 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
         }),
       housekeeping: loop.housekeeping,
       alarms,
+      probeDisk: (written) => {
+        const { disk } = node;
+        const complete = (): void =>
+          written(disk.faults.has("read-only") ? disk.writeFailure : null);
+        disk.whenResponsive(() => process.do(complete));
+      },
       deviceChecks: {
         intervalMs: world.timing.deviceCheckIntervalMs,
         newId,

@@ -23,6 +23,7 @@ import { reasonOf } from "@quorate/core";
 import type { Copy, MachineFacts } from "@quorate/health";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import { createDiskWatch } from "../store/disk-watch.ts";
+import { probeWrite } from "../store/probe-write.ts";
 import { crashReportPorts } from "../netconsole/crash-report-ports.ts";
 import { configNotes } from "../node/config-notices-for-status.ts";
 import { createPauseNotes } from "../node/pause-tolerance-advice.ts";
@@ -92,6 +93,8 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
       findOwnProblems: () => nodeFindings({ engine, node, machine: machine(), stalls: stalls() }),
       housekeeping: loop.housekeeping,
       alarms: alarmPorts(loop, clock),
+      probeDisk: (written) =>
+        void probeWrite(config.paths.data, clock.wallMs()).then(() => written(null), written),
       deviceChecks: {
         intervalMs: config.fencing.rehearsalMinutes * 60_000,
         newId: randomUUID,
@@ -120,7 +123,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
     engine,
     clock,
     machine,
-    stalls,
+    stalls: tasks.stalls,
     diskWaitMs: () => loop.diskWaitMs,
     problems: () => tasks.problems.problems,
     witnesses: () => witnessesOf(live.present),
