@@ -147,6 +147,7 @@ export type { PairSetting } from "./nvpair-edit.ts";
 export { plainParameters } from "./options/read-parameters-ignoring-rules.ts";
 export { serializeXml } from "./xml/serialize-xml.ts";
 export { similarName } from "./similar-name.ts";
+export { countElements } from "./xml/count-elements.ts";
 export { differenceOf, withDifference } from "./xml/tree-difference.ts";
 export type { TreeDifference } from "./xml/tree-difference.ts";
 export type { Cib, CibError, CibOperation, CibSection, CibVersion, XmlElement } from "./types.ts";

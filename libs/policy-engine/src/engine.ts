@@ -364,6 +364,7 @@ export class Engine {
       return;
     }
     this.#warnOfList();
+    this.#parts.maintenance.tick();
     twoNode.tick(nowMs);
     const mayCampaign = this.#parts.mayCampaign(nowMs);
     const { skipsRaftTicks, isActive: isInIdleMode, quietMs } = this.idleMode;

@@ -30,7 +30,7 @@ const NOTHING: Decision = {
 const utf8 = {
   encode: (command: Command): Uint8Array => new TextEncoder().encode(JSON.stringify(command)),
   decode: (data: Uint8Array): Command => JSON.parse(new TextDecoder().decode(data)) as Command,
-  encodeState: (state: ReplicaState): Uint8Array => new TextEncoder().encode(JSON.stringify(state)),
+  encodeStateText: (text: string): Uint8Array => new TextEncoder().encode(text),
   decodeState: (data: Uint8Array): ReplicaState =>
     JSON.parse(new TextDecoder().decode(data)) as ReplicaState,
 };

@@ -9,7 +9,7 @@ import { checkStaleReply } from "./stale-store.ts";
 import { isVoter } from "./members.ts";
 import type { Progress } from "./progress.ts";
 import type { LeaderState, RaftState } from "./state.ts";
-import type { Message } from "./types.ts";
+import type { Input, Message } from "./types.ts";
 
 /** A transfer that has stalled for this many election timeouts no longer blocks log compaction. */
 const STALL_TIMEOUTS = 10;
@@ -32,7 +32,7 @@ export function needsSnapshot(
 export function offerSnapshot(
   { log }: RaftState,
   roleState: LeaderState,
-  { index, data }: { readonly index: LogIndex; readonly data: Uint8Array },
+  { index, data, checksum = crc32(data) }: Extract<Input, { kind: "snapshot" }>,
 ): void {
   const term = log.termAt(index);
   const isUsable = index <= log.applied && term !== null && data.length > 0;
@@ -40,7 +40,7 @@ export function offerSnapshot(
     isUsable,
     `a snapshot of entry ${index} cannot be sent: the log begins after ${log.start.index}`,
   );
-  roleState.snapshot = { at: { index, term }, data, checksum: crc32(data) };
+  roleState.snapshot = { at: { index, term }, data, checksum };
 }
 
 export function sendSnapshot(

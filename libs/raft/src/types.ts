@@ -146,7 +146,13 @@ export type Input =
   /** A durable snapshot covers the entries up to `index`, so the log may discard them. */
   | { readonly kind: "compact"; readonly index: LogIndex }
   /** The response to `Ready.snapshotWanted`: the state machine after applying entry `index`. */
-  | { readonly kind: "snapshot"; readonly index: LogIndex; readonly data: Uint8Array }
+  | {
+      readonly kind: "snapshot";
+      readonly index: LogIndex;
+      readonly data: Uint8Array;
+      /** The `crc32` of the data, if the caller knows it. */
+      readonly checksum?: number;
+    }
   /**
    * Reports to the leader that the state machine of `node` has diverged, so that the leader sends
    * that node a snapshot.

@@ -115,7 +115,8 @@ export type {
   TaskAction,
   TaskReport,
 } from "./state/rolling-run.ts";
-export { comparableState, restoreReplica, stateOf } from "./state/snapshot-state.ts";
+export { captureState, comparableState, restoreReplica, stateOf } from "./state/snapshot-state.ts";
+export { nextSlice, stateText, treeText } from "./state/state-text.ts";
 export type { ReplicaState } from "./state/snapshot-state.ts";
 export {
   changeNodeState,

@@ -55,6 +55,8 @@ import { unchecked } from "./world/unchecked.ts";
 import { QUICK_WATCHDOG, type WatchdogModel, extraWaitMs } from "./world/watchdog-model.ts";
 
 const NOTES_MAX = 400;
+/** Half of the runs from this seed on take several ticks to encode a state. Tests pin lower seeds. */
+const SLICED_SEED_MIN = 1_000;
 /**
  * The simulation reports a message storm above this many simulation events per second and pair of
  * nodes. About 50 is normal.
@@ -221,10 +223,12 @@ export class World implements Environment {
     this.initialNodes = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
     this.names = this.initialNodes;
     const { logScale = 1 } = options;
-    this.snapshots =
+    const limits =
       new Prng(seed ^ 0x10_9).below(2) === 0
         ? { entries: 15 * logScale, bytes: 200_000 * logScale }
         : { entries: 5_000, bytes: 8_388_608 };
+    const isSliced = seed >= SLICED_SEED_MIN && new Prng(seed ^ 0x51_1c).below(2) === 0;
+    this.snapshots = { ...limits, sliceLength: isSliced ? 16_384 * logScale : Infinity };
     this.comparedEvery = logScale * (new Prng(seed ^ 0xc0_3).below(5) === 0 ? 10 : 100);
     this.recipients = new Recipients(this.prng);
     const { initialNodes } = this;

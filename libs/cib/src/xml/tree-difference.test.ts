@@ -4,6 +4,8 @@ import type { XmlElement } from "../types.ts";
 import { makeElement, withAttribute } from "./element.ts";
 import { differenceOf, withDifference } from "./tree-difference.ts";
 
+const wholeDifference = (before: XmlElement, after: XmlElement) =>
+  [...differenceOf(before, after)].flat();
 const leaf = (id: string): XmlElement => makeElement("op", { id });
 const tree = makeElement("cib", { epoch: "1" }, [
   makeElement("lrm", {}, ["a", "b", "c", "d", "e"].map(leaf)),
@@ -39,12 +41,12 @@ test.each([
   { name: "a child of another name", after: changed((all) => all.with(1, makeElement("rule"))) },
   { name: "another document", after: makeElement("html") },
 ])("applying the difference to a copy gives the second tree: $name", ({ after }) =>
-  expect(withDifference(copyOf(tree), differenceOf(tree, after))).toEqual(after),
+  expect(withDifference(copyOf(tree), wholeDifference(tree, after))).toEqual(after),
 );
 
 test("unchanged elements are neither included in the difference nor copied", () => {
   const after = changed((all) => all.with(4, leaf("z")));
-  const difference = differenceOf(tree, after),
+  const difference = wholeDifference(tree, after),
     copy = copyOf(tree),
     result = withDifference(copy, difference);
   expect(JSON.stringify(difference)).not.toContain(`"b"`);
@@ -71,10 +73,21 @@ test("property: a copy stays in sync through any sequence of changes", () => {
                 ? all.with(at, withAttribute(all[at]!, "set", String(number)))
                 : all.toSorted((a, b) => (a.attributes["id"]! < b.attributes["id"]! ? -1 : 1));
         const after = { ...own, children: own.children.with(0, { ...list, children: next }) };
-        theirs = withDifference(theirs, structuredClone(differenceOf(own, after)));
+        theirs = withDifference(theirs, structuredClone(wholeDifference(own, after)));
         own = after;
         expect(theirs).toEqual(own);
       });
     }),
   );
 });
+
+test.each([null, tree])(
+  "a large change comes in small slices, all of which are needed",
+  (before) => {
+    const after = changed(() => Array.from({ length: 9_000 }, (_, at) => leaf(`n${at}`)));
+    const slices = [...differenceOf(before, after)];
+    expect(Math.max(...slices.map((slice) => JSON.stringify(slice).length))).toBeLessThan(250_000);
+    expect(withDifference(before, slices.flat())).toEqual(after);
+    expect(() => withDifference(before, slices.slice(0, -1).flat())).toThrow("incomplete");
+  },
+);

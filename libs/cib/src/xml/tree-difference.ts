@@ -5,79 +5,85 @@
  * elements of that copy.
  */
 import type { XmlElement } from "../types.ts";
+import { countElements } from "./count-elements.ts";
 
-export type TreeDifference =
-  /** An element that has no counterpart in the old tree. */
+/** Each step adds to the children of the innermost open element. */
+type Step =
+  /** A small element that has no counterpart in the old tree. */
   | { readonly kind: "new"; readonly element: XmlElement }
-  /**
-   * A modified element. `first` and `last` are the numbers of unchanged children at the start and
-   * at the end.
-   */
-  | {
-      readonly kind: "changed";
-      readonly attributes: XmlElement["attributes"];
-      readonly place: XmlElement["place"];
-      readonly first: number;
-      readonly last: number;
-      /**
-       * One entry for each child between the `first` leading and the `last` trailing children. Null
-       * means that the child is unchanged.
-       */
-      readonly between: readonly (TreeDifference | null)[];
-    };
+  /** Unchanged children of the open element's counterpart. */
+  | { readonly kind: "keep"; readonly from: number; readonly count: number }
+  /** A modified or large element. Its counterpart, if it has one, is at the same position. */
+  | ({ readonly kind: "open" } & Omit<XmlElement, "children">)
+  | { readonly kind: "close" };
 
-export function differenceOf(before: XmlElement, after: XmlElement): TreeDifference {
-  if (before.name !== after.name) return { kind: "new", element: after };
-  const was = before.children,
-    is = after.children;
-  let first = 0,
-    last = 0;
-  while (first < was.length && first < is.length && was[first] === is[first]) first += 1;
-  while (
-    last < was.length - first &&
-    last < is.length - first &&
-    was[was.length - 1 - last] === is[is.length - 1 - last]
-  )
-    last += 1;
-  const between = is.slice(first, is.length - last).map((child, at): TreeDifference | null => {
-    const old = was[first + at];
-    return old === child
-      ? null
-      : old === undefined
-        ? { kind: "new", element: child }
-        : differenceOf(old, child);
-  });
-  return {
-    kind: "changed",
-    attributes: after.attributes,
-    place: after.place,
-    first,
-    last,
-    between,
-  };
+export type TreeDifference = readonly Step[];
+
+const NEW_ELEMENTS_MAX = 100;
+const SLICE_ELEMENTS = 2_000;
+
+/** Yields the difference in slices of a bounded size, and computes each only when it is taken. */
+export function* differenceOf(
+  before: XmlElement | null,
+  after: XmlElement,
+): Generator<TreeDifference, void> {
+  let slice: Step[] = [];
+  let size = 0;
+  for (const step of stepsOf(before, after)) {
+    if (size >= SLICE_ELEMENTS) {
+      yield slice;
+      [slice, size] = [[], 0];
+    }
+    slice.push(step);
+    size += step.kind === "new" ? countElements(step.element, NEW_ELEMENTS_MAX) : 1;
+  }
+  yield slice;
 }
 
-/**
- * Applies a difference to `before`, which must equal the tree that the difference was computed
- * from.
- */
-export function withDifference(before: XmlElement, difference: TreeDifference): XmlElement {
-  if (difference.kind === "new") return difference.element;
-  const { attributes, place, first, last, between } = difference;
-  const was = before.children;
-  const made = between.map((change, at) => {
-    const old = was[first + at];
-    if (change?.kind === "new") return change.element;
-    if (old === undefined)
-      throw new Error(
-        `the difference does not belong to this tree: <${before.name}> has no child ${first + at}`,
-      );
-    return change === null ? old : withDifference(old, change);
-  });
-  return {
-    name: before.name,
-    attributes,
-    children: [...was.slice(0, first), ...made, ...was.slice(was.length - last)],
-    place,
-  };
+function* stepsOf(before: XmlElement | null, after: XmlElement): Generator<Step, void> {
+  const { name, attributes, place, children: is } = after;
+  const isRelated = before?.name === name && before.attributes["id"] === attributes["id"];
+  if (!isRelated && countElements(after, NEW_ELEMENTS_MAX) < NEW_ELEMENTS_MAX) {
+    yield { kind: "new", element: after };
+    return;
+  }
+  const was = before?.children ?? [];
+  const shared = Math.min(was.length, is.length);
+  let last = 0;
+  while (last < shared && was[was.length - 1 - last] === is[is.length - 1 - last]) last += 1;
+  yield { kind: "open", name, attributes, place };
+  const end = is.length - last;
+  for (let at = 0; at < end; at += 1) {
+    const from = at;
+    while (at < end && was[at] === is[at]) at += 1;
+    if (at > from) yield { kind: "keep", from, count: at - from };
+    if (at < end) yield* stepsOf(was[at] ?? null, is[at]!);
+  }
+  if (last > 0) yield { kind: "keep", from: was.length - last, count: last };
+  yield { kind: "close" };
+}
+
+/** Applies all slices of a difference, joined, to a tree that equals its `before`. */
+export function withDifference(before: XmlElement | null, difference: TreeDifference): XmlElement {
+  const roots: XmlElement[] = [];
+  const open: { was: readonly XmlElement[]; is: XmlElement[] }[] = [
+    { was: before === null ? [] : [before], is: roots },
+  ];
+  for (const step of difference) {
+    const { was, is } = open.at(-1)!;
+    if (step.kind === "new") is.push(step.element);
+    else if (step.kind === "close") open.pop();
+    else if (step.kind === "open") {
+      const { name, attributes, place } = step;
+      const children: XmlElement[] = [];
+      open.push({ was: was[is.length]?.children ?? [], is: children });
+      is.push({ name, attributes, children, place });
+    } else {
+      const end = step.from + step.count;
+      if (end > was.length) throw new Error("the difference does not belong to this tree");
+      for (const kept of was.slice(step.from, end)) is.push(kept);
+    }
+  }
+  if (open.length !== 1 || roots.length !== 1) throw new Error("the difference is incomplete");
+  return roots[0]!;
 }

@@ -58,7 +58,7 @@ function engineOf(listed: readonly string[], identity: StoredIdentity): Engine {
     codec: {
       encode: (command) => new TextEncoder().encode(JSON.stringify(command)),
       decode: (data) => JSON.parse(new TextDecoder().decode(data)) as Command,
-      encodeState: (state) => new TextEncoder().encode(JSON.stringify(state)),
+      encodeStateText: (text: string) => new TextEncoder().encode(text),
       decodeState: (data) => JSON.parse(new TextDecoder().decode(data)) as ReplicaState,
     },
     emptyCib: emptyCib(),

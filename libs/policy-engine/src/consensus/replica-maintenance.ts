@@ -10,7 +10,7 @@ import {
   type Time,
   assert,
 } from "@quorate/core";
-import { type Snapshot, crc32 } from "@quorate/raft";
+import type { Snapshot } from "@quorate/raft";
 import type { RaftDriver } from "./raft-driver.ts";
 import type { CommandCodec } from "../io/engine-io.ts";
 import type { EngineConfig } from "../io/engine-config.ts";
@@ -21,13 +21,16 @@ import type { StepOutput } from "../io/step-output.ts";
 import {
   type Command,
   type Replica,
+  captureState,
   comparableState,
   ownAlarm,
   restoreReplica,
   stateOf,
+  stateText,
 } from "@quorate/replica";
 import { COMPARED_EVERY, ReplicaComparison } from "./replica-comparison.ts";
 import { SNAPSHOT_LIMITS, SnapshotSchedule } from "./snapshot-schedule.ts";
+import { StateEncoder } from "./state-encoder.ts";
 
 export interface ReplicaMaintenanceOptions {
   readonly config: Pick<EngineConfig, "node" | "snapshots" | "comparedEvery">;
@@ -43,12 +46,23 @@ export class ReplicaMaintenance {
   readonly #options: ReplicaMaintenanceOptions;
   readonly #snapshots: SnapshotSchedule;
   readonly #comparison: ReplicaComparison;
+  readonly #encoder: StateEncoder;
 
   constructor(options: ReplicaMaintenanceOptions) {
     const { config, replica } = options;
     this.#options = options;
     this.#snapshots = new SnapshotSchedule(config.snapshots ?? SNAPSHOT_LIMITS, replica.applied);
     this.#comparison = new ReplicaComparison(config.node, config.comparedEvery ?? COMPARED_EVERY);
+    this.#encoder = new StateEncoder(options.codec, config.snapshots?.sliceLength);
+  }
+
+  /** True while a snapshot or a digest needs further ticks. */
+  get isBusy(): boolean {
+    return this.#encoder.isBusy;
+  }
+
+  tick(): void {
+    this.#encoder.advance();
   }
 
   /** `byteLength` is the size of the applied entry. */
@@ -58,9 +72,26 @@ export class ReplicaMaintenance {
 
   // Snapshots.
 
+  /** Takes time in proportion to the state, so it is only for an engine that is about to end. */
   createSnapshot(): { readonly index: LogIndex; readonly data: Uint8Array } {
     const { replica, codec } = this.#options;
-    return { index: replica.applied, data: codec.encodeState(stateOf(replica)) };
+    return {
+      index: replica.applied,
+      data: codec.encodeStateText(JSON.stringify(stateOf(replica))),
+    };
+  }
+
+  /**
+   * Gives Raft a snapshot for its followers. The log is not compacted beyond it meanwhile, because
+   * any later snapshot for the store is encoded after it.
+   */
+  offerSnapshot(): void {
+    if (this.#encoder.has("send")) return;
+    const { replica, out } = this.#options;
+    const { applied: index } = replica;
+    this.#encoder.begin("send", stateText(captureState(replica)), (encoded) =>
+      out.raft({ kind: "snapshot", index, ...encoded }),
+    );
   }
 
   /** Takes a snapshot if one is due and the cluster's feature level allows log compaction. */
@@ -71,7 +102,9 @@ export class ReplicaMaintenance {
     const term = consensus.termAt(applied);
     assert(term !== null, `entry ${applied} was applied but is not in the log`);
     this.#snapshots.begin();
-    out.effect({ kind: "snapshot", snapshot: { term, ...this.createSnapshot() } });
+    this.#encoder.begin("store", stateText(captureState(replica)), ({ data }) => {
+      out.effect({ kind: "snapshot", snapshot: { term, index: applied, data } });
+    });
   }
 
   /** Compacts the log once a snapshot has been stored. */
@@ -82,6 +115,8 @@ export class ReplicaMaintenance {
   /** Replaces the replica with a leader's snapshot. Returns the events after `publishedUpTo`. */
   install({ index, data }: Snapshot, publishedUpTo: LogIndex): readonly ClusterEvent[] {
     const { replica, codec } = this.#options;
+    if (this.#encoder.has("store")) this.#snapshots.end(index, false);
+    this.#encoder.cancel("store", "send", "compare");
     this.#comparison.replaced();
     restoreReplica(replica, codec.decodeState(data));
     const { applied, outbox } = replica;
@@ -96,15 +131,18 @@ export class ReplicaMaintenance {
   // Comparison of replicas: see replica-comparison.ts.
 
   compare(): void {
-    const { replica, codec } = this.#options;
+    const { replica } = this.#options;
     const { applied: index, featureLevel } = replica;
     if (featureLevel < SNAPSHOTS_LEVEL || !this.#comparison.isDue(index)) return;
-    const digest = crc32(codec.encodeState(comparableState(stateOf(replica))));
-    this.#comparison.made({ index, digest });
-    this.#sendDigest();
+    const pieces = stateText(comparableState(captureState(replica)));
+    this.#encoder.begin("compare", pieces, ({ checksum: digest }) => {
+      this.#comparison.made({ index, digest });
+      this.#sendDigest();
+    });
   }
 
   onLeader(): void {
+    this.#encoder.cancel("send");
     this.#comparison.leaderChanged();
     this.#sendDigest();
   }

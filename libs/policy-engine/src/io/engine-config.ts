@@ -32,6 +32,8 @@ export interface SnapshotLimits {
   /** A snapshot is taken after this many entries or this many bytes, whichever comes first. */
   readonly entries: number;
   readonly bytes: number;
+  /** The characters of a state that one tick encodes. Default: see state-encoder.ts. */
+  readonly sliceLength?: number;
 }
 
 export interface EngineConfig extends DcConfig {

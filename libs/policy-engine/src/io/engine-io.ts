@@ -25,7 +25,8 @@ export interface CommandCodec {
    * entries does not count this call.
    */
   peek?(data: Uint8Array): Command;
-  encodeState(state: ReplicaState): Uint8Array;
+  /** Encodes the JSON of a state, or a slice of it. */
+  encodeStateText(text: string): Uint8Array;
   decodeState(data: Uint8Array): ReplicaState;
 }
 

@@ -67,7 +67,7 @@ function engine(): Engine {
     codec: {
       encode,
       decode: (data) => JSON.parse(new TextDecoder().decode(data)) as Command,
-      encodeState: (state) => new TextEncoder().encode(JSON.stringify(state)),
+      encodeStateText: (text: string) => new TextEncoder().encode(text),
       decodeState: (data) => JSON.parse(new TextDecoder().decode(data)) as ReplicaState,
     },
     emptyCib: emptyCib(),

@@ -161,7 +161,7 @@ export class EngineParts {
 
   get #hasWork(): boolean {
     if (this.clientRequests.hasPending || this.store.electorate.learners.length > 0) return true;
-    if (this.replica.drills.current !== null) return true;
+    if (this.replica.drills.current !== null || this.maintenance.isBusy) return true;
     return this.observations.leads && !this.dc.isSettled;
   }
 }

@@ -33,7 +33,7 @@ export class RaftOutput {
   }
 
   onReady(ready: Ready, time: Time): void {
-    const { staleStore, store, twoNode, promotion, clientRequests, out, maintenance } = this.#parts;
+    const { staleStore, store, twoNode, promotion, clientRequests, maintenance } = this.#parts;
     const { hardState, install, messages, status, committed, snapshotWanted } = ready;
     if (hardState !== null) staleStore.onHardState(hardState);
     store.persistReady(ready);
@@ -45,7 +45,7 @@ export class RaftOutput {
     if (status?.role === "preCandidate") promotion.onCampaign();
     if (ready.rival !== undefined) twoNode.onRival(ready.rival, time.nowMs);
     clientRequests.answerReads(ready);
-    if (snapshotWanted) out.raft({ kind: "snapshot", ...maintenance.createSnapshot() });
+    if (snapshotWanted) maintenance.offerSnapshot();
     else maintenance.snapshotIfDue();
   }
 

@@ -3,7 +3,7 @@
  * log produce the same data. The format must stay readable: later versions may add fields, and must
  * accept older snapshots.
  */
-import { makeCib } from "@quorate/cib";
+import { type XmlElement, makeCib } from "@quorate/cib";
 import { INTERLOCK_LEVEL, QuorateError } from "@quorate/core";
 import { NO_DRILLS, isEmpty } from "./drill-state.ts";
 import type { Replica } from "./replica.ts";
@@ -56,13 +56,21 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   };
 };
 
+/** Like `ReplicaState`, but the CIB has yet to be converted. */
+export type CapturedState = Omit<ReplicaState, "cib"> & { readonly cib: XmlElement };
+
 const FORMAT = 1;
 
-/**
- * Returns the replica's state for a snapshot. The result shares objects with the replica, so
- * serialise the result before the next entry is applied.
- */
+/** Returns the replica's state for a snapshot. */
 export function stateOf(replica: Replica): ReplicaState {
+  return { ...captureState(replica), cib: treeOf(replica.cib.root) };
+}
+
+/**
+ * Later entries do not change the result: it has copies of the replica's collections, whose items
+ * are immutable.
+ */
+export function captureState(replica: Replica): CapturedState {
   const { applied, featureLevel, roster, view, fences, outbox, transition, lastChange } = replica;
   const { founding, deadLetters, cibHistory, stagedPatches, deletions, run } = replica;
   const ledger = { holders: [...replica.ledger.holders], covered: [...replica.ledger.covered] };
@@ -72,13 +80,13 @@ export function stateOf(replica: Replica): ReplicaState {
     featureLevel,
     ...(founding === null ? {} : { founding }),
     roster,
-    cib: treeOf(replica.cib.root),
+    cib: replica.cib.root,
     view,
     nodes: [...replica.nodes],
-    fences,
+    fences: [...fences],
     fencedBootIds: [...replica.fencedBootIds],
     ...(isEmpty(replica.drills) ? {} : { drills: replica.drills }),
-    outbox,
+    outbox: [...outbox],
     cursors: [...replica.cursors],
     decisions: [...replica.decisions],
     displaced: [...replica.displaced],
@@ -86,8 +94,8 @@ export function stateOf(replica: Replica): ReplicaState {
     failureRows: [...replica.failureRows],
     documents: [...replica.documents],
     incidents: [...replica.incidents],
-    ...(deadLetters.length === 0 ? {} : { deadLetters }),
-    ...(cibHistory.length === 0 ? {} : { cibHistory }),
+    ...(deadLetters.length === 0 ? {} : { deadLetters: [...deadLetters] }),
+    ...(cibHistory.length === 0 ? {} : { cibHistory: [...cibHistory] }),
     ...(stagedPatches.size === 0 ? {} : { stagedPatches: [...stagedPatches] }),
     ...(deletions.length === 0 || featureLevel < INTERLOCK_LEVEL ? {} : { deletions }),
     ...(run === null ? {} : { run }),
@@ -166,7 +174,10 @@ function reset<T>(set: Set<T>, values: readonly T[]): void {
  * version may reword a message, and each replica keeps the wording of the version that applied the
  * entry.
  */
-export function comparableState({ notes: _notes, ...state }: ReplicaState): ReplicaState {
+export function comparableState<State extends ReplicaState | CapturedState>(
+  whole: State,
+): Omit<State, "notes"> {
+  const { notes: _notes, ...state } = whole;
   const blank = <T extends { readonly message: string }>(item: T): T => ({ ...item, message: "" });
   const deadLetters = state.deadLetters?.map((one) => ({ ...one, event: blank(one.event) }));
   return {

@@ -317,7 +317,7 @@ export class PolicyEngine {
       },
       decode: (bytes) => this.#observe(bytes),
       peek: (bytes) => codec.decode(bytes),
-      encodeState: (state) => codec.encodeState(state),
+      encodeStateText: (text) => codec.encodeStateText(text),
       decodeState: (bytes) => this.#restore(bytes),
     };
   }

@@ -19,7 +19,7 @@ export const codec: CommandCodec = {
     return bytes;
   },
   decode: (bytes) => decode(bytes).command,
-  encodeState: (state) => bytesOf(JSON.stringify(state)),
+  encodeStateText: (text: string) => bytesOf(text),
   decodeState: (bytes) => freeze(JSON.parse(textOf(bytes)) as ReplicaState),
 };
 

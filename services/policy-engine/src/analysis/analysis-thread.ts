@@ -4,16 +4,14 @@
  */
 import { setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
-import { type XmlElement, makeCib, withChildren, withSection } from "@quorate/cib";
+import { type XmlElement, makeCib } from "@quorate/cib";
 import { type QuorateErrorCode, isQuorateError } from "@quorate/core";
 import { type Tree, elementOf } from "@quorate/replica";
 import { JOBS, type Jobs } from "./analysis-jobs.ts";
 
 export type AnalysisRequest =
-  /** A new CIB without the contents of its status section, as the JSON of a `Tree`. */
-  | { readonly kind: "cib"; readonly json: string }
-  /** The next child of that status section. */
-  | { readonly kind: "status"; readonly json: string }
+  /** A slice of a new CIB, as the JSON of a `Tree`. */
+  | { readonly kind: "cib"; readonly json: string; readonly isLast: boolean }
   | {
       readonly kind: "job";
       readonly job: keyof Jobs;
@@ -26,6 +24,7 @@ export type AnalysisReply =
   | { readonly code: QuorateErrorCode; readonly message: string };
 
 let root: XmlElement | null = null;
+const slices: string[] = [];
 
 try {
   // On Linux this affects only the calling thread
@@ -37,13 +36,8 @@ try {
 parentPort?.on("message", (request: AnalysisRequest) => {
   if (request.kind === "job")
     return void answer(request).then((reply) => parentPort?.postMessage(reply));
-  const element = elementOf(JSON.parse(request.json) as Tree);
-  const status =
-    request.kind === "cib" ? undefined : root?.children.find(({ name }) => name === "status");
-  root =
-    status === undefined
-      ? element
-      : withSection(root!, withChildren(status, [...status.children, element]));
+  slices.push(request.json);
+  if (request.isLast) root = elementOf(JSON.parse(slices.splice(0).join("")) as Tree);
 });
 
 async function answer({

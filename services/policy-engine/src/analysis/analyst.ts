@@ -1,8 +1,8 @@
 /** Runs jobs in analysis-thread.ts, one at a time. The thread exists only while there is work. */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Cib, type XmlElement, child, makeElement, withSection } from "@quorate/cib";
+import type { Cib, XmlElement } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
-import { treeOf } from "@quorate/replica";
+import { nextSlice, treeText } from "@quorate/replica";
 import { type Clock, type WorkerHandle, startWorker } from "@quorate/runtime";
 import { Timer } from "@quorate/runtime/timer";
 import type { Jobs } from "./analysis-jobs.ts";
@@ -22,6 +22,7 @@ export interface Analyst {
 const JOB_TIMEOUT_MS = 100_000;
 /** Long enough to serve a series of questions, such as those of a monitoring check. */
 const IDLE_MS = 10_000;
+const SLICE_LENGTH = 256 * 1_024;
 const YOUNG_MB = 48;
 const THREAD_URL = new URL(
   `./analysis-thread${import.meta.url.endsWith(".ts") ? ".ts" : ".js"}`,
@@ -61,13 +62,13 @@ export function createAnalyst(
   /** Sends the CIB in pieces, because copying a large one at once would hold up the policy loop. */
   async function send(to: WorkerHandle<AnalysisRequest>, root: XmlElement): Promise<void> {
     sent = root;
-    to.post({
-      kind: "cib",
-      json: JSON.stringify(treeOf(withSection(root, makeElement("status")))),
-    });
-    for (const part of child(root, "status")?.children ?? []) {
+    const pieces = treeText(root);
+    for (;;) {
+      const json = nextSlice(pieces, SLICE_LENGTH);
+      const isLast = json.length < SLICE_LENGTH;
+      to.post({ kind: "cib", json, isLast });
+      if (isLast) return;
       await nextTurn();
-      to.post({ kind: "status", json: JSON.stringify(treeOf(part)) });
     }
   }
 

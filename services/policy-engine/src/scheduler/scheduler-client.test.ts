@@ -1,5 +1,5 @@
-import type { EngineInput } from "@quorate/policy-engine";
-import { emptyCib } from "@quorate/cib";
+import { type EngineInput, decisionInBrief, planTransition } from "@quorate/policy-engine";
+import { emptyCib, makeCib, parseXml } from "@quorate/cib";
 import { silentLogger } from "@quorate/runtime";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import type { DecisionRecord } from "../store/decision-record.ts";
@@ -129,4 +129,34 @@ test("stops sending warm-up requests at the limit", async () => {
   for (let run = 0; run < 500; run++) client?.warmUp(emptyCib(), 0);
   client?.ask(1, emptyCib(), 0);
   expect(await counted).toBe("60");
+});
+
+function largeCib(count: number) {
+  const primitive = (_: unknown, at: number): string =>
+    `<primitive id="r${at}" class="ocf" provider="heartbeat" type="Dummy"><meta_attributes id="m${at}">
+    <nvpair id="n${at}" name="requires" value="nothing"/></meta_attributes></primitive>`;
+  const { value } = parseXml(`<cib admin_epoch="0" epoch="1" num_updates="0" have-quorum="1">
+    <configuration><crm_config/><nodes><node id="1" uname="n1"/></nodes>
+    <resources>${Array.from({ length: count }, primitive).join("")}</resources><constraints/>
+    </configuration><status>
+    <node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member"/>
+    </status></cib>`);
+  return makeCib(value);
+}
+
+test("large CIBs and their decisions arrive whole and in order", async () => {
+  const cibs = [largeCib(1_400), largeCib(1), largeCib(700)];
+  const inputs: EngineInput[] = [];
+  await new Promise<void>((resolve) => {
+    const post = (input: EngineInput): void => {
+      if (inputs.push(input) === cibs.length) resolve();
+    };
+    client = createSchedulerClient({ log: silentLogger, post, timeoutMs: 100_000 });
+    for (const [token, cib] of cibs.entries()) client.ask(token, cib, 0);
+  });
+  const decisions = cibs.map((cib) => decisionInBrief(planTransition(cib, 0, "acted")));
+  expect(decisions[0]!.graph.actions.length).toBeGreaterThan(1_000);
+  expect(inputs).toEqual(
+    decisions.map((decision, token) => ({ kind: "scheduled", token, decision })),
+  );
 });

@@ -4,9 +4,11 @@
  * next DC would schedule the same CIB and crash too.
  */
 import type { DecisionAbout, EngineInput, ServiceOutlook } from "@quorate/policy-engine";
-import { type Cib, type XmlElement, differenceOf } from "@quorate/cib";
+import { type Cib, type TreeDifference, type XmlElement, differenceOf } from "@quorate/cib";
 import { type Logger, TimeLimit, type WorkerHandle, startWorker } from "@quorate/runtime";
 import type { DecisionRecord } from "../store/decision-record.ts";
+import { unpackDecision } from "./packed-decision.ts";
+import { SlicedWork } from "./sliced-work.ts";
 import type { CibMessage, ScheduleReply, ScheduleRequest } from "./scheduler-thread.ts";
 
 /**
@@ -60,6 +62,8 @@ export function createSchedulerClient(options: SchedulerClientOptions): Schedule
 class ThreadClient {
   readonly #options: SchedulerClientOptions;
   readonly #open: Map<number, TimeLimit> = new Map();
+  /** The messages to and from the current thread. The time limits of `#open` bound them. */
+  readonly #transfers = new SlicedWork();
   /** The worker thread. Null after a failure, until the next request starts a new thread. */
   #thread: WorkerHandle<ScheduleRequest> | null = null;
   /** The CIB last sent to the thread, or null if none was sent yet. */
@@ -79,7 +83,9 @@ class ThreadClient {
     const onExpiry = (): void => this.#replace(`it took more than ${timeoutMs} ms`);
     this.#open.set(token, new TimeLimit(timeoutMs, { onExpiry }));
     this.#thread ??= this.#start();
-    this.#thread.post({ kind: "schedule", token, cib: this.#diffToSend(cib), wallMs, about });
+    this.#transfers.add(
+      this.#send(cib, (sent) => ({ kind: "schedule", token, cib: sent, wallMs, about })),
+    );
   }
 
   get isWarm(): boolean {
@@ -87,29 +93,35 @@ class ThreadClient {
   }
 
   warmUp(cib: Cib, wallMs: number): void {
-    if (this.isWarm) return;
+    if (this.isWarm || this.#transfers.isBusy) return;
     this.#warmUps += 1;
-    this.#thread?.post({ kind: "warmUp", cib: this.#diffToSend(cib), wallMs });
+    if (this.#thread !== null)
+      this.#transfers.add(this.#send(cib, (sent) => ({ kind: "warmUp", cib: sent, wallMs })));
   }
 
   async close(): Promise<void> {
     this.#closed = true;
     for (const limit of this.#open.values()) limit.cancel();
     this.#open.clear();
+    this.#transfers.clear();
     await this.#thread?.terminate();
   }
 
-  /**
-   * Returns the difference between this CIB and the last CIB sent to the thread. The caller must
-   * post the difference to the thread.
-   */
-  #diffToSend({ root, version }: Cib): CibMessage {
-    const difference =
-      this.#sent === null
-        ? { kind: "new" as const, element: root }
-        : differenceOf(this.#sent, root);
+  /** Sends the difference from the last CIB. The request carries its last slice. */
+  *#send(
+    { root, version }: Cib,
+    requestOf: (cib: CibMessage) => ScheduleRequest,
+  ): Generator<void, void> {
+    let difference: TreeDifference = [];
+    for (const next of differenceOf(this.#sent, root)) {
+      if (difference.length > 0) {
+        this.#thread?.post({ kind: "slice", difference });
+        yield;
+      }
+      difference = next;
+    }
     this.#sent = root;
-    return { difference, version };
+    this.#thread?.post(requestOf({ difference, version }));
   }
 
   #start(): WorkerHandle<ScheduleRequest> {
@@ -125,7 +137,7 @@ class ThreadClient {
       name: "scheduler",
       data: null,
       youngMb: YOUNG_MB,
-      onMessage: (reply) => this.#onReply(reply),
+      onMessage: (reply) => this.#transfers.add(this.#receive(reply)),
       onExit: ({ code, error }) => {
         if (this.#thread === thread)
           this.#replace(error?.message ?? `its thread exited with code ${code}`);
@@ -134,8 +146,9 @@ class ThreadClient {
     return thread;
   }
 
-  #onReply(reply: ScheduleReply): void {
+  *#receive(reply: ScheduleReply): Generator<void, void> {
     if ("record" in reply) return this.#options.keep?.(reply.record);
+    if (reply.decision !== null) yield* unpackDecision(reply);
     if (!this.#forget(reply.token)) return;
     const { log, post } = this.#options;
     if (reply.decision === null)
@@ -158,6 +171,7 @@ class ThreadClient {
     const { log, post } = this.#options;
     const thread = this.#thread;
     this.#thread = null;
+    this.#transfers.clear();
     void thread?.terminate();
     log.error({ why }, "the scheduler thread failed; the next request starts a new one");
     const lost = [...this.#open.keys()];

@@ -6,8 +6,6 @@ import { parentPort } from "node:worker_threads";
 import { type Cib, type TreeDifference, type XmlElement, withDifference } from "@quorate/cib";
 import {
   type DecisionAbout,
-  type DecisionInBrief,
-  type ServiceOutlook,
   type Plan,
   decisionInBrief,
   planTransition,
@@ -16,6 +14,7 @@ import {
 import { compactHeapWhenIdle } from "@quorate/runtime";
 import { type DecisionRecord, recordDecision } from "../store/decision-record.ts";
 import { tuneGarbageCollector } from "./gc-tuning.ts";
+import { type PackedDecision, packDecision } from "./packed-decision.ts";
 import { createWarmUp } from "./warm-up.ts";
 
 /**
@@ -23,11 +22,14 @@ import { createWarmUp } from "./warm-up.ts";
  * scheduler's caches for unchanged elements stay valid.
  */
 export interface CibMessage {
+  /** The last slice of the difference. */
   readonly difference: TreeDifference;
   readonly version: Cib["version"];
 }
 
 export type ScheduleRequest =
+  /** An earlier slice of the next CIB. */
+  | { readonly kind: "slice"; readonly difference: TreeDifference }
   | {
       readonly kind: "schedule";
       readonly token: number;
@@ -41,12 +43,7 @@ export type ScheduleRequest =
 export type ScheduleReply =
   /** The record for the history, sent after the decision itself. */
   | { readonly record: DecisionRecord }
-  /** A successful decision. `outlook` is null if it was made without quorum. */
-  | {
-      readonly token: number;
-      readonly decision: DecisionInBrief;
-      readonly outlook: ServiceOutlook | null;
-    }
+  | ({ readonly token: number } & PackedDecision)
   /** The scheduler failed on this CIB. */
   | { readonly token: number; readonly decision: null; readonly problem: string };
 
@@ -54,8 +51,10 @@ const collect = tuneGarbageCollector();
 compactHeapWhenIdle();
 const warmUp = createWarmUp(() => performance.now());
 let root: XmlElement | null = null;
+const slices: TreeDifference[] = [];
 
 parentPort?.on("message", (request: ScheduleRequest) => {
+  if (request.kind === "slice") return void slices.push(request.difference);
   // Collect garbage after the reply, when the decision's objects are no longer in use
   setImmediate(collect);
   const { wallMs } = request,
@@ -68,8 +67,10 @@ parentPort?.on("message", (request: ScheduleRequest) => {
       ? { token, decision: null, problem: decision.problem }
       : {
           token,
-          decision: decisionInBrief(decision),
-          outlook: about === null ? null : serviceOutlook(decision),
+          ...packDecision({
+            decision: decisionInBrief(decision),
+            outlook: about === null ? null : serviceOutlook(decision),
+          }),
         },
   );
   // Build the record after the reply, so that it does not delay the decision
@@ -82,9 +83,7 @@ function reply(message: ScheduleReply): void {
 }
 
 function receive({ difference, version }: CibMessage): Cib {
-  if (difference.kind === "new") root = difference.element;
-  else if (root !== null) root = withDifference(root, difference);
-  else throw new Error("received a CIB difference before the first full CIB");
+  root = withDifference(root, [...slices.splice(0), difference].flat());
   return { root, version };
 }
 

@@ -6,6 +6,6 @@ import { decodeCommand, encodeCommand } from "@quorate/wire";
 export const logCodec: CommandCodec = {
   encode: (command) => encodeCommand(command),
   decode: decodeCommand,
-  encodeState: (state) => Buffer.from(JSON.stringify(state)),
+  encodeStateText: (text: string) => Buffer.from(text),
   decodeState: (data) => JSON.parse(Buffer.from(data).toString()) as ReplicaState,
 };
