@@ -413,8 +413,11 @@ export class Checker {
       request.operation.agent.class === "stonith"
     )
       return;
-    const { resource } = request.operation;
-    if (this.mayStartEarly(resource)) return;
+    const { resource, meta } = request.operation;
+    // One step can start an instance beside a member's, and then apply the view that loses that member
+    const isOvertaken = request.authority.view < replica.view.id;
+    if (this.mayStartEarly(resource) || (isOvertaken && meta["globally_unique"] === "false"))
+      return;
     for (const node of activeOn(replica, resource)) {
       const condition = replica.nodes.get(node)?.condition;
       if (node !== to && (condition === "lost" || condition === "fencing"))

@@ -24,6 +24,8 @@ import {
   needsGrant,
   nodeState,
   resourceHistory,
+  activeOn,
+  isLost,
 } from "@quorate/replica";
 import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
 import type { DcConfig } from "../../io/engine-config.ts";
@@ -309,8 +311,8 @@ export class Executors {
       isWithdrawn: (operation) =>
         ["start", "promote"].includes(operation.task) &&
         needsGrant(operation) &&
-        this.#hasFencingSurvivor,
-
+        (this.#hasFencingSurvivor ||
+          activeOn(replica, operation.resource).some((one) => isLost(replica, one))),
       knownSession: replica.nodes.get(node)?.session ?? null,
     });
   }
