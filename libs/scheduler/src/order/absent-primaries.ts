@@ -100,7 +100,7 @@ function keyOf({ correction, resource, node }: AbsentPrimary): string {
 
 /**
  * A ban must not depend on where the dependents are, or each decision could undo the previous one.
- * If no instance will run, all dependents are blocked without a correction.
+ * If no instance will run, the dependents are usually blocked without a correction.
  */
 function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
   if (clone.kind !== "clone") return [];
@@ -115,7 +115,7 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
   if (served.size === 0) {
     const nodes = blocked.map(({ node }) => node);
     const about = { correction: "ban-clone", resource: clone.id, primary: clone.id } as const;
-    return hasPartnersElsewhere(clone, nodes)
+    return hasPartnersElsewhere(clone, nodes) || hasUnblockedDependent(clone)
       ? nodes.map(({ name }) => ({ ...about, node: name }))
       : [];
   }
@@ -141,6 +141,15 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
     return found;
   });
   return isOrdered ? [...corrections, ...members] : corrections;
+}
+
+/** The blocked members of a cloned group do not stop a colocated dependent that already runs. */
+function hasUnblockedDependent(clone: Resource): boolean {
+  if (clone.children[0]?.kind !== "group") return false;
+  return asPrimary(clone)
+    .filter((one) => isMandatoryOnNode(one) && one.dependentRole !== "Promoted")
+    .flatMap(({ dependent }) => leavesOf(dependent))
+    .some((leaf) => mayChange(leaf) && leaf.runningOn.length > 0 && willRun(leaf));
 }
 
 /** An order does not place an interleaved clone, so `clone-max` may put it where it cannot start. */
