@@ -20,6 +20,8 @@ export const BLOCKS_META = "quorate_blocks";
 export const AS_RUNNING_META = "quorate_as_running";
 /** On any action: the plan is valid only until it has ended. The value is an `Interim`. */
 export const INTERIM_META = "quorate_interim";
+/** On a start or recurring monitor: someone may migrate the resource by hand. */
+export const MIGRATABLE_META = "quorate_migratable";
 
 const MARKS: ReadonlySet<string> = new Set([
   AT_THRESHOLD_META,
@@ -30,6 +32,7 @@ const MARKS: ReadonlySet<string> = new Set([
   BLOCKS_META,
   AS_RUNNING_META,
   INTERIM_META,
+  MIGRATABLE_META,
 ]);
 
 /**

@@ -1,4 +1,5 @@
 /** A healthy guest is not restarted for a changed wish, a failed migration, or one by hand. */
+import { leasedConstraint, serializeXml } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
 import { conditionsOn } from "./checks/conditions.ts";
 import { beside, clone, order, prefer, primitive } from "./directed/scripted-cib.ts";
@@ -150,6 +151,18 @@ describe("after a failed migrate_to", () => {
     expect([site.changes(0).slice(-2), site.offs]).toEqual([["stop vm@n1", "start vm@n2"], []]);
   });
 
+  test("a waiting move without a target leaves the guest where it is", () => {
+    const site = hosts();
+    failMigrations(site, "n2", "n3");
+    const move = { kind: "ban", resource: "vm", node: "n1", role: "Started" } as const;
+    site.modify(
+      "constraints",
+      serializeXml(leasedConstraint(move, site.dc!.time().wallMs + 60_000)),
+    );
+    site.run(10_000);
+    expect([site.on("vm"), site.changes(0).at(-1)]).toEqual([["n1"], "stop vm@n3"]);
+  });
+
   test("a lost target is fenced before the guest counts as the sole copy", () => {
     const site = hosts();
     site.takesMs = ({ task }) => (task === "migrate_to" ? 300 : 50);
@@ -176,6 +189,20 @@ describe("a guest that its monitor has missed", () => {
     site.node("n3").agents.active.add("vm");
     site.run(20_000);
     expect([site.on("vm"), site.changes(0)]).toEqual([["n3"], ["stop vm@n1"]]);
+  });
+
+  test("is not restarted by a node without quorum, unlike another resource", () => {
+    const site = hosts({
+      resources: guest("vm") + primitive("app"),
+      constraints: prefer("app", "n1", 100),
+      nodes: 2,
+    });
+    for (const device of ["bmc-n1", "bmc-n2"]) site.world.power.fail(device, "login");
+    site.split(site.node("n1"));
+    site.run(30_000);
+    for (const id of ["vm", "app"]) site.node("n1").agents.lose(id);
+    site.run(30_000);
+    expect(site.changes(0)).toEqual(["stop app@n1", "start app@n1"]);
   });
 
   test("gets no other host fenced whose probe and stop fail", () => {
@@ -219,4 +246,86 @@ test.each([
   site.attribute("n1", "standby", "on");
   site.run(10_000);
   expect(site.changes(changedMs)).toEqual(expected);
+});
+
+describe("beside other resources and settings", () => {
+  const uses = (id: string, provider: string): string => order(provider, id) + beside(id, provider);
+  const ON_STORAGE = { resources: clone("fs") + guest("vm"), constraints: uses("vm", "fs-clone") };
+  const starts = (site: ScriptedSite) => site.changes(0).filter((one) => one.startsWith("start"));
+
+  function failToEmpty(site: ScriptedSite): void {
+    failMigrations(site, "n2", "n3");
+    site.attribute("n1", "standby", "on");
+    site.run(5_000);
+  }
+
+  test.each([
+    ["a group of guests", { resources: `<group id="g">${guest("vm")}${guest("b")}</group>` }],
+    ["multiple-active=block", { defaults: { "multiple-active": "block" } }],
+  ])("a changed wish restarts nothing with %s", (_, options) => {
+    const site = hosts(options);
+    site.takesMs = ({ task }) => (task === "migrate_to" ? 3_000 : 50);
+    site.attribute("n1", "standby", "on");
+    site.run(1_000);
+    site.attribute("n1", "standby", null);
+    site.run(20_000);
+    expect([starts(site), site.on("vm")]).toEqual([[], ["n1"]]);
+  });
+
+  test.each([1, 5, 6])("a target whose probe exits with %i costs no restart", (rc) => {
+    const site = hosts();
+    site.exitCode = ({ task, resource, node }) => {
+      if (task === "migrate_to") return 1;
+      return resource === "vm" && node === "n2" && task === "monitor" ? rc : null;
+    };
+    moveToN2(site);
+    site.run(4_000);
+    expect(site.dc!.engine!.replica.transition).toBeLessThan(15);
+    expect(site.changes(0)).not.toContain("stop vm@n1");
+  });
+
+  test("a migration by hand gives no second copy under on-fail=fence", () => {
+    const site = hosts({ resources: guest("vm").replace('"10s"', '"10s" on-fail="fence"') });
+    site.node("n1").agents.lose("vm");
+    site.node("n3").agents.active.add("vm");
+    site.run(25_000);
+    expect([site.offs, starts(site)]).toEqual([["n1"], []]);
+  });
+
+  test("a guest does not stay on storage that has failed", () => {
+    const site = hosts(ON_STORAGE);
+    failToEmpty(site);
+    site.node("n1").agents.lose("fs");
+    site.run(15_000);
+    expect(site.on("vm")).toEqual(["n2"]);
+  });
+
+  test("a guest does not stay where its dependent cannot start", () => {
+    const site = hosts({
+      resources: guest("vm") + primitive("app"),
+      constraints: uses("app", "vm"),
+    });
+    failToEmpty(site);
+    expect(site.on("app")).toEqual(["n2"]);
+  });
+
+  test("a parameter that changes during the migration takes effect after it", () => {
+    const site = hosts();
+    site.takesMs = ({ task }) => (task === "migrate_to" ? 3_000 : 50);
+    moveToN2(site);
+    site.run(1_000);
+    site.modify("resources", guest("vm").replace('value="0"', 'value="1"'));
+    site.run(10_000);
+    expect(site.changes(0)).toEqual([...migration("n1", "n2"), "stop vm@n2", "start vm@n2"]);
+  });
+
+  test("a guest follows its storage at a system's shutdown", () => {
+    const site = hosts({ ...ON_STORAGE, nodes: 2 });
+    site.attribute("n2", "standby", "on");
+    site.run(5_000);
+    site.attribute("n2", "standby", null);
+    for (const name of ["#system-shutdown", "shutdown"]) site.attribute("n1", name, "1");
+    site.run(10_000);
+    expect([starts(site), site.on("vm"), site.on("fs")]).toEqual([["start fs@n2"], ["n2"], ["n2"]]);
+  });
 });

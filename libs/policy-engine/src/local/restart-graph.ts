@@ -1,6 +1,6 @@
 /** Reduces a transition graph to the restarts in place that a node can complete by itself. */
-import { isTrue } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
+import { MIGRATABLE_META } from "@quorate/executor";
 import type { Action, Graph } from "@quorate/transition";
 import { holdBack } from "../planning/graph/hold-back.ts";
 import type { Indexed } from "../resource-state/constrained-resources.ts";
@@ -40,6 +40,6 @@ function isNeedless({ kind, task, intervalMs, node }: Action, self: NodeName): b
 function isAllowed({ kind, task, node, resource, meta }: Action, limits: RestartLimits): boolean {
   if (kind !== "rsc" || node !== limits.node || resource === null) return false;
   // It may have been migrated by hand, and no other node can be probed
-  if (task === "start" && isTrue(meta["allow_migrate"] ?? null)) return false;
+  if (task === "start" && MIGRATABLE_META in meta) return false;
   return ["stop", "start", "monitor"].includes(task) && limits.mayRestart(resource);
 }

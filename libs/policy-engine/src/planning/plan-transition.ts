@@ -102,7 +102,8 @@ function restrict(draft: Draft): readonly Restriction[] | null {
   const keyOf = (one: Restriction): string => `${one.kind} ${placeKey(one)} ${one.refusal?.rule}`;
   const known = new Set(draft.restrictions.map(keyOf));
   const isNew = (one: Restriction): boolean =>
-    !known.has(keyOf(one)) && (one.kind !== "pin" || draft.mayPin(one.node));
+    !known.has(keyOf(one)) &&
+    (one.kind !== "pin" || one.isInterim === true || draft.mayPin(one.node));
   for (const rule of PLACEMENT_RULES) {
     const found = new Map(
       rule(draft)

@@ -5,6 +5,7 @@
 import { MANUAL_WORK_LEVEL, type NodeName } from "@quorate/core";
 import {
   AS_RUNNING_META,
+  MIGRATABLE_META,
   type OperationResult,
   isFailure,
   isSameDefinition,
@@ -13,6 +14,7 @@ import { OCF_EXIT, meansActive } from "@quorate/ocf";
 import { holderDefinition } from "./holder-definitions.ts";
 import { holdersOf } from "./holder-ledger.ts";
 import type { CrashedCopy } from "./ledger-notes.ts";
+import { requestProbes } from "./rechecks.ts";
 import type { Replica } from "./replica.ts";
 
 type Place = Pick<CrashedCopy, "resource" | "node">;
@@ -54,13 +56,18 @@ export function noteCrash(
   const isChanged = held !== undefined && !isSameDefinition(held, operation);
   if (isChanged && operation.meta[AS_RUNNING_META] === undefined) return;
   const role = targetRc === OCF_EXIT.promoted ? "promoted" : "started";
-  crashed.set(key, { resource, node, role, callId });
+  const mayMigrate = MIGRATABLE_META in operation.meta;
+  crashed.set(key, { resource, node, role, callId, ...(mayMigrate && { mayMigrate }) });
 }
 
 /** Call after a command that may have ended holders without a result. */
-export function pruneCrashes({ notes, ledger }: Replica): void {
-  for (const [key, { resource, node }] of notes.crashed)
-    if (!holdersOf(ledger, resource).some((one) => one.node === node)) notes.crashed.delete(key);
+export function pruneCrashes(replica: Replica): void {
+  const { notes, ledger, transition } = replica;
+  for (const [key, { resource, node, mayMigrate }] of notes.crashed) {
+    if (holdersOf(ledger, resource).some((one) => one.node === node)) continue;
+    notes.crashed.delete(key);
+    if (mayMigrate === true) requestProbes(replica, resource, transition);
+  }
 }
 
 function keyOf({ resource, node }: Place): string {

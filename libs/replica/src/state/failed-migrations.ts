@@ -3,11 +3,11 @@
  * targets that have failed. Source: docs/reference/live-migration.md.
  */
 import { PROVISIONAL_ATTRIBUTE } from "@quorate/cib";
-import type { NodeName, ResourceId, WallMs } from "@quorate/core";
+import type { NodeName, WallMs } from "@quorate/core";
 import { INTERIM_META, type OperationResult } from "@quorate/executor";
 import type { FailedMigration } from "./ledger-notes.ts";
 import type { Replica } from "./replica.ts";
-import { configuredId } from "./resource-index.ts";
+import { requestProbes } from "./rechecks.ts";
 import { lastFailureOf, resourceHistory } from "./status-section.ts";
 import { lastOperationOf } from "./unverified-history.ts";
 
@@ -60,11 +60,4 @@ function standingFailure(
   const last = lastOperationOf(history!)?.attributes;
   const isFollowed = Number(last?.["call-id"]) > Number(failure["call-id"]);
   return isFollowed && last!["operation"] !== "monitor" ? null : failure["transition-key"]!;
-}
-
-/** Outdates the resource's histories up to this transition, on all nodes. */
-function requestProbes({ notes }: Replica, resource: ResourceId, transition: number): void {
-  const { primitives } = notes.rechecks;
-  const id = configuredId(resource);
-  primitives.set(id, Math.max(transition, primitives.get(id) ?? 0));
 }

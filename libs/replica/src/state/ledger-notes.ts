@@ -53,6 +53,8 @@ export interface CrashedCopy {
   readonly role: "started" | "promoted";
   /** The call id of that monitor. */
   readonly callId: number;
+  /** True if someone may have migrated it by hand. */
+  readonly mayMigrate?: true;
 }
 
 /** The failed migrations of a resource that has stayed on `node`. See failed-migrations.ts. */

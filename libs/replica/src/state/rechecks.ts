@@ -23,7 +23,9 @@ export function needsRecheck(rechecks: Rechecks, node: NodeName, history: XmlEle
   const { id = "", class: kind } = history.attributes;
   const last = lastUnwatchedTransition(rechecks, node, id);
   if (last < 0 || kind === "stonith") return false;
-  return isPresumed(history) || lastTransitionOf(history) <= last;
+  // A presumption has the number of its transition, and stays beside the failure of a probe
+  const isUnprobed = isPresumed(history) && history.children.length === 1;
+  return isUnprobed || lastTransitionOf(history) <= last;
 }
 
 /** Returns the last transition whose probes of the copy do not count, or -1. */
@@ -33,6 +35,13 @@ export function lastUnwatchedTransition(
   id: ResourceId,
 ): number {
   return Math.max(rechecks.primitives.get(configuredId(id)) ?? -1, rechecks.nodes.get(node) ?? -1);
+}
+
+/** Outdates the resource's histories up to this transition, on all nodes. */
+export function requestProbes({ notes }: Replica, resource: ResourceId, transition: number): void {
+  const { primitives } = notes.rechecks;
+  const id = configuredId(resource);
+  primitives.set(id, Math.max(transition, primitives.get(id) ?? 0));
 }
 
 /** Call after every command. `before` is the CIB that the command has found. */

@@ -85,7 +85,7 @@ function causeText(
   return leaves ? `, but will not stay, because ${clause}` : `; ${clause}`;
 }
 
-function nowText({ now, kind, lost }: ResourceExplanation): string {
+function nowText({ now, kind, lost, plan }: ResourceExplanation): string {
   const active = now.filter(({ nodes }) => nodes.length > 0);
   const nodes = [...new Set(active.flatMap((one) => one.nodes))];
   const gone = nodes.filter((node) => lost.includes(node));
@@ -100,6 +100,8 @@ function nowText({ now, kind, lost }: ResourceExplanation): string {
   const pending = now.flatMap((one) => one.pendingTask?.toLowerCase() ?? []);
   if (active.length === 1 && pending[0] !== undefined)
     return `is ${pending[0]} on ${nodes.join(", ")}${failed}`;
+  if (now.some((one) => one.nodes.length > 1) && plan.some(({ task }) => task === "Migrate"))
+    return `is migrating between ${nodes.join(" and ")}`;
   if (now.some((one) => one.nodes.length > 1))
     return `is active on ${nodes.join(" and ")} at the same time`;
   const promoted = [...new Set(now.flatMap((one) => (one.role === "Promoted" ? one.nodes : [])))];

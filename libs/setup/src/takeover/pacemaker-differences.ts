@@ -84,6 +84,11 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
     concerns: /"promotable"|<master /,
   },
   {
+    id: "migration-spares",
+    text: "a failed or overtaken live migration does not restart a healthy resource",
+    concerns: /"allow-migrate"/,
+  },
+  {
     id: "users-first",
     text: "a resource is stopped or demoted only after its users on the same node",
     concerns: ORDERS,

@@ -7,6 +7,8 @@ import type { Cib } from "@quorate/cib";
 import {
   BLOCKS_META,
   HOLDER_META,
+  INTERIM_META,
+  type Interim,
   type OperationResult,
   hasHolder,
   isFailure,
@@ -98,7 +100,10 @@ function underArrivedDefinition(
         one.node === arrival?.source &&
         isSameDefinition({ agent: one.agent!, parameters: one.parameters }, held),
     );
-  return isUnchanged ? action : { ...action, agent: held.agent, parameters: held.parameters };
+  if (isUnchanged || isSameDefinition({ ...action, agent: action.agent! }, held)) return action;
+  // Only the next decision can see that the guest runs under an outdated definition
+  const meta = { ...action.meta, [INTERIM_META]: "decision" satisfies Interim };
+  return { ...action, agent: held.agent, parameters: held.parameters, meta };
 }
 
 function marksOf(action: OperationAction, replica: Replica): Record<string, string> | null {

@@ -1,6 +1,11 @@
 /** The planner's rules. docs/architecture.md shows the same lists, and a test keeps them equal. */
 import { pinsWithoutProvider } from "./absent-providers.ts";
-import { awaitLostEnds, completeMigrations, pinsOfSurvivors } from "./begun-migrations.ts";
+import {
+  awaitLostEnds,
+  pinsUntilFollowed,
+  completeMigrations,
+  pinsOfSurvivors,
+} from "./begun-migrations.ts";
 import { completeClones } from "./clone-completion.ts";
 import { holdDepartures } from "./departures.ts";
 import { pinsBesideDoubts, reportDoubts } from "./doubtful-copies.ts";
@@ -48,6 +53,7 @@ export const PLACEMENT_RULES: readonly PlacementRule[] = [
   bansBesideUnseen,
   bansBesideFailed,
   pinsWithoutProvider,
+  pinsUntilFollowed,
   avoidFailedTargets,
   stopsBeforeDeadline,
   pinsForMigrations,

@@ -21,6 +21,8 @@ import type { Draft, Restriction, Ruling } from "./rule.ts";
 /** A migration whose next operation is `migrate_from` on the target, or the stop on the source. */
 interface Unfinished extends OpenMigration {
   readonly task: "migrate_from" | "stop";
+  /** The users on the source for which that stop must wait. */
+  readonly users: readonly Resource[];
 }
 
 const INTERIM = { [INTERIM_META]: "decision" satisfies Interim };
@@ -28,7 +30,9 @@ const INTERIM = { [INTERIM_META]: "decision" satisfies Interim };
 /** Takes one step of each migration that the plan would disturb. The next plan does the rest. */
 export function completeMigrations(graph: Graph, draft: Draft): Ruling {
   if (!draft.decision.state.haveQuorum) return {};
-  const all = workingStateOf(draft.decision).allResources.flatMap((one) => unfinished(one, draft));
+  const all = workingStateOf(draft.decision)
+    .allResources.flatMap((one) => unfinished(one, draft))
+    .filter(({ users }) => users.length === 0);
   const guests = all.filter((one) => isDisturbed(one, graph)).map(({ resource }) => resource);
   if (guests.length === 0) return {};
   const actions = actionsAround(graph, guests, draft.resources).filter((one) => !isProbe(one));
@@ -39,6 +43,29 @@ export function completeMigrations(graph: Graph, draft: Draft): Ruling {
     steps: due.map((one) => nextStep(one, draft)),
     holds: [{ reason: "a migration is being completed", actions }, holdWhileBusy(graph, ends)],
   };
+}
+
+/**
+ * A guest that has arrived is left alone until the guests that use it, as in a group, have followed.
+ * Its stop on the source would turn their migrations into restarts.
+ */
+export function pinsUntilFollowed(draft: Draft): readonly Restriction[] {
+  const { decision } = draft;
+  const leaves = (user: Resource, source: string): boolean =>
+    decision.graph.actions.some(
+      ({ task, resource, node }) => task === "stop" && resource === user.id && node === source,
+    );
+  const reason = "its users have yet to follow its migration";
+  return workingStateOf(decision)
+    .allResources.flatMap((one) => unfinished(one, draft))
+    .filter(({ users, source }) => users.some((one) => one.mayMigrate && leaves(one, source)))
+    .map(({ resource, target }) => ({
+      kind: "pin",
+      resource,
+      node: target,
+      reason,
+      isInterim: true,
+    }));
 }
 
 /** The scheduler counts a copy on the lost end too, and would stop the one that has survived. */
@@ -87,14 +114,18 @@ function unfinished(guest: Resource, draft: Draft): readonly Unfinished[] {
     guest.runningOn.length === (partial === null ? 1 : 2) &&
     ![...doubtful, ...unconfirmed].some((one) => one.resource === resource);
   if (!guest.managed || guest.orphan || !isHealthy || ![source, target].every(isUsable)) return [];
-  if (partial === null && hasUserOn(guest, source, draft)) return [];
+  const users = partial === null ? usersOn(guest, source, draft) : [];
   const task = partial === null ? "stop" : "migrate_from";
-  return [{ resource, source: source.name, target: target.name, task }];
+  return [{ resource, source: source.name, target: target.name, task, users }];
 }
 
-function hasUserOn(guest: Resource, node: Node, { configuration, decision }: Draft): boolean {
+function usersOn(
+  guest: Resource,
+  node: Node,
+  { configuration, decision }: Draft,
+): readonly Resource[] {
   const users = usesOf(configuration, guest.configId).flatMap((use) => use.users);
-  return workingStateOf(decision).allResources.some(
+  return workingStateOf(decision).allResources.filter(
     ({ configId, runningOn, danglingSources }) =>
       users.includes(configId) && [...runningOn, ...danglingSources].includes(node),
   );

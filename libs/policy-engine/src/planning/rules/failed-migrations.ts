@@ -2,12 +2,13 @@
  * Keeps a guest running after its migration has failed, and finds one that was migrated by hand.
  * Source: docs/reference/live-migration.md.
  */
-import { INFINITY_SCORE } from "@quorate/cib";
-import { INTERIM_META, type Interim, isProbe } from "@quorate/executor";
+import { INFINITY_SCORE, leasedMoves } from "@quorate/cib";
+import { INTERIM_META, type Interim, MIGRATABLE_META, isProbe } from "@quorate/executor";
+import { usesOf } from "@quorate/interlock";
 import { type Resource, leavesOf, workingStateOf } from "@quorate/scheduler";
 import type { Graph } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
-import { type FailedDeparture, placeKey } from "../../snapshot/facts.ts";
+import type { FailedDeparture, Place } from "../../snapshot/facts.ts";
 import type { Draft, Restriction, Ruling } from "./rule.ts";
 
 /** Tells the agent that no other node may run the guest. Unlike the DC's marks, the agent sees it. */
@@ -17,7 +18,7 @@ const BANNING: ReadonlySet<string> = new Set(["location", "failcount", "ticket",
 
 /**
  * Bans a failed target until its pause ends. If the guest is then left without a node, it stays on
- * a source in standby, and is otherwise stopped and started.
+ * its source if it may, and is otherwise stopped and started.
  */
 export function avoidFailedTargets(draft: Draft): readonly Restriction[] {
   return pausing(draft).flatMap((failure): readonly Restriction[] => {
@@ -28,7 +29,7 @@ export function avoidFailedTargets(draft: Draft): readonly Restriction[] {
     if (target !== undefined)
       return targets.includes(target) ? [{ kind: "ban", resource, node: target, reason: ban }] : [];
     const isBanned = draft.restrictions.some(({ reason }) => reason === ban);
-    if (!isBanned || !own.some(({ task }) => task === "stop")) return [];
+    if (!isBanned || !own.some((one) => one.task === "stop" && one.node === node)) return [];
     const instead = { resource, node, reason: detail, supersedes: ban };
     if (!mayStay(failure, draft)) return [{ kind: "stop", ...instead }];
     const refusal = {
@@ -62,18 +63,22 @@ export function followFailedMigrations(graph: Graph, draft: Draft): Ruling {
   return { edges, marks, recheckAtMs: pausing(draft).map(({ retryAtMs }) => retryAtMs) };
 }
 
-/** A guest that its monitor has missed may have been migrated by hand. Probes follow its stop. */
+/** A guest that its monitor has missed may have been migrated by hand. Probes follow its end. */
 export function searchVanishedGuests({ actions }: Graph, { facts, decision }: Draft): Ruling {
-  if (facts.crashed.length === 0) return {};
   const { byId } = workingStateOf(decision);
-  const vanished = new Set(
-    facts.crashed.filter((one) => byId.get(one.resource)?.settings.allowMigrate).map(placeKey),
-  );
-  const marks = actions
+  const isGuest = ({ resource }: Place): boolean =>
+    byId.get(resource)?.settings.allowMigrate === true;
+  const labels = actions
     .filter(isOperation)
-    .filter((one) => one.task === "stop" && vanished.has(placeKey(one)))
-    .map(({ id }) => ({ action: id, meta: { [INTERIM_META]: "probes" satisfies Interim } }));
-  return { marks };
+    .filter((one) => (one.task === "start" || one.intervalMs > 0) && isGuest(one))
+    .map(({ id }) => ({ action: id, meta: { [MIGRATABLE_META]: "true" } }));
+  const ends = facts.crashed.filter(isGuest).flatMap(({ resource, node }) =>
+    actions
+      .filter((one) => one.node === node)
+      .filter((one) => one.kind === "fence" || (one.task === "stop" && one.resource === resource))
+      .map(({ id }) => ({ action: id, meta: { [INTERIM_META]: "probes" satisfies Interim } })),
+  );
+  return { marks: [...labels, ...ends] };
 }
 
 function pausing({ facts, nowMs, unrestricted }: Draft): readonly FailedDeparture[] {
@@ -83,20 +88,34 @@ function pausing({ facts, nowMs, unrestricted }: Draft): readonly FailedDepartur
   });
 }
 
-/** True if only a standby or a drain sends the guest away. */
-function mayStay({ resource, node }: FailedDeparture, { unrestricted }: Draft): boolean {
-  const guest = workingStateOf(unrestricted).byId.get(resource)!;
+/** True if only a standby or a waiting move sends the guest away, and it can stay at no cost. */
+function mayStay({ resource, node }: FailedDeparture, draft: Draft): boolean {
+  const { byId, allResources } = workingStateOf(draft.unrestricted);
+  const guest = byId.get(resource)!;
   const source = guest.runningOn.find(({ name }) => name === node)!;
-  if (!source.standby || source.standbyOnFail || source.shutdown) return false;
-  const runsThere = (primary: Resource): boolean =>
-    leavesOf(primary).some(({ runningOn }) => runningOn.includes(source));
-  return [guest, guest.parent ?? guest].every(
-    ({ terms, thisWith }) =>
-      terms
-        .filter((one) => one.node === source.index && BANNING.has(one.term.source))
-        .every(({ term }) => term.score > -INFINITY_SCORE) &&
-      thisWith.every(({ score, primary }) => score < INFINITY_SCORE || runsThere(primary)),
+  const move = leasedMoves(draft.cib.root).find(
+    (one) => one.kind === "ban" && one.resource === resource && one.node === node,
   );
+  if ((!source.standby && move === undefined) || source.standbyOnFail || source.shutdown)
+    return false;
+  const isThere = ({ runningOn }: Resource): boolean => runningOn.includes(source);
+  const isUsed = ({ configId }: Resource): boolean =>
+    usesOf(draft.configuration, configId).some(({ users }) => users.includes(guest.configId));
+  if (allResources.some((one) => one.failed && isThere(one) && isUsed(one))) return false;
+  const owners = [guest, guest.parent ?? guest];
+  const isBanned = owners
+    .flatMap(({ terms }) => terms)
+    .filter((one) => one.node === source.index && BANNING.has(one.term.source))
+    .some(({ term }) => term.score <= -INFINITY_SCORE && term.id !== move?.id);
+  // A partner that has left, or was stopped for the migration, cannot start on that node
+  const partners = owners
+    .flatMap(({ thisWith, withThis }) => [...thisWith, ...withThis])
+    .flatMap(({ score, primary, dependent }) =>
+      score < INFINITY_SCORE ? [] : [primary, dependent],
+    )
+    .map(leavesOf)
+    .filter((leaves) => leaves.some(({ assigned }) => assigned !== null));
+  return !isBanned && partners.every((leaves) => leaves.some((one) => isThere(one) && !one.failed));
 }
 
 function operationsOf({ actions }: Graph, resource: string): readonly OperationAction[] {

@@ -25,7 +25,9 @@ export function addActive(cluster: Cluster, resource: Resource, node: Node): voi
       at.runningOn.push(node);
     return;
   }
-  if (resource.kind === "primitive" && isMultiplyActive(resource))
+  // Pacemaker applies `multiple-active` to the two ends of a healthy migration too
+  const isMigrating = resource.partialMigration !== null && resource.runningOn.length === 2;
+  if (resource.kind === "primitive" && isMultiplyActive(resource) && !isMigrating)
     reactToMultiple(cluster, resource);
   if (resource.parent !== null) addActive(cluster, resource.parent, node);
 }
