@@ -90,7 +90,7 @@ export { type PacemakerFault, pacemakerFault } from "./preflight/check-pacemaker
 export { pauseAdvice, recommendedPauseTolerance } from "./preflight/check-pause-tolerance.ts";
 export { DMI_FIELDS, classifyPlatform, platformText } from "./preflight/platform.ts";
 export type { DmiData, Platform } from "./preflight/platform.ts";
-export { preflightNeeds } from "./preflight/resource-needs.ts";
+export { agentNeeds, preflightNeeds } from "./preflight/resource-needs.ts";
 export type {
   AgentNeed,
   NodeNeed,

@@ -70,7 +70,7 @@ export { withoutNegativeProbes } from "./without-probes.ts";
 export { simulateCib } from "./simulation-report.ts";
 export type { Execution, SimulationReport } from "./simulation-report.ts";
 export { withAssumedDigests } from "./masked-digests.ts";
-export { cloneMetaOf, startCalls } from "./start-calls.ts";
+export { cloneMetaOf, eachStartCall, startCalls } from "./start-calls.ts";
 export { afterDrbdResync } from "./why/data-safety-constraints.ts";
 export {
   withConstraint,

@@ -24,22 +24,32 @@ export function startCalls(
   nowMs: number,
   node: NodeName,
 ): ReadonlyMap<ResourceId, StartCall> {
+  return new Map(eachStartCall(cib, nowMs, node));
+}
+
+/** Like `startCalls`, but computes each call only when it is taken. */
+export function* eachStartCall(
+  cib: Cib,
+  nowMs: number,
+  node: NodeName,
+): Iterable<[ResourceId, StartCall]> {
   const root = withSection(cib.root, makeElement("status"));
   const { cluster } = readCluster({ ...cib, root }, nowMs);
   const own = cluster.nodes.find(({ name }) => name === node);
-  const calls = new Map<ResourceId, StartCall>();
-  if (own === undefined || own.maintenance) return calls;
+  const seen = new Set<ResourceId>();
+  if (own === undefined || own.maintenance) return;
   const context = nodeContext(cluster, own);
   for (const leaf of cluster.resources.flatMap(leavesOf)) {
     const isExempt = parseBoolean(leaf.meta.get("node-checks") ?? "") === false;
-    if (isExempt || !leaf.managed || calls.has(leaf.configId)) continue;
-    calls.set(leaf.configId, {
+    if (isExempt || !leaf.managed || seen.has(leaf.configId)) continue;
+    seen.add(leaf.configId);
+    const call: StartCall = {
       parameters: Object.fromEntries(resourceParameters(cluster, leaf, context)),
       meta: Object.fromEntries(cloneMeta(leaf)),
       ...(leaf.mayMigrate && { canMigrate: true }),
-    });
+    };
+    yield [leaf.configId, call];
   }
-  return calls;
 }
 
 /** Returns the meta attributes from which each primitive's agent learns that it is in a clone. */

@@ -79,9 +79,12 @@ export interface AddressNeed extends ResourceNeed {
 }
 
 /** Extracts the requirements from a CIB. Each list is in CIB order, with one entry per resource. */
-export function preflightNeeds(cib: Cib, nodes: readonly NodeNeed[]): PreflightNeeds {
+export function preflightNeeds(
+  cib: Cib,
+  nodes: readonly NodeNeed[],
+  agents: readonly AgentNeed[] = [...agentNeeds(cib)],
+): PreflightNeeds {
   const configuration = configurationOf(cib.root);
-  const agents = children(configuration, "resources").flatMap((one) => agentsIn(cib, one, []));
   const alerts = children(configuration, "alerts").flatMap((one) => children(one, "alert"));
   const volumeGroups = named(agents, /^LVM(?:-activate)?$/, ["vgname", "volgrpname"]);
   const drbd = named(agents, /^drbd$/, ["drbd_resource"]);
@@ -133,6 +136,11 @@ export function preflightNeeds(cib: Cib, nodes: readonly NodeNeed[]): PreflightN
   };
 }
 
+/** Computes each need only when it is taken, so that the caller can pause. */
+export function* agentNeeds(cib: Cib): Iterable<AgentNeed> {
+  for (const one of children(configurationOf(cib.root), "resources")) yield* agentsIn(cib, one, []);
+}
+
 /** Matches block devices, but not bind-mount directories or network exports. */
 const DEVICE = /^(?:\/dev\/|(?:UUID|LABEL|PARTUUID|PARTLABEL)=)/;
 /** Agents that create block devices when they start. */
@@ -151,12 +159,17 @@ function isMade(
 }
 
 /** `around` holds the enclosing groups and clones. */
-function agentsIn(cib: Cib, parent: XmlElement, around: readonly XmlElement[]): AgentNeed[] {
-  return children(parent).flatMap((one) => {
-    if (one.name === "primitive") return agentOf(cib, one, around) ?? [];
+function* agentsIn(
+  cib: Cib,
+  parent: XmlElement,
+  around: readonly XmlElement[],
+): Iterable<AgentNeed> {
+  for (const one of children(parent)) {
+    const need = one.name === "primitive" ? agentOf(cib, one, around) : null;
+    if (need !== null) yield need;
     const isCollective = ["group", "clone", "master", "bundle"].includes(one.name);
-    return isCollective ? agentsIn(cib, one, [...around, one]) : [];
-  });
+    if (isCollective) yield* agentsIn(cib, one, [...around, one]);
+  }
 }
 
 function agentOf(cib: Cib, element: XmlElement, around: readonly XmlElement[]): AgentNeed | null {

@@ -155,3 +155,12 @@ test("the paths of a guest that may migrate are checked again when a node joins"
   await checks.facts({ isFresh: false });
   expect(state.targets).toEqual([["n2", "n3"], []]);
 });
+
+test("the policy loop gets turns while the checks of a large CIB are planned", async () => {
+  const resources = Array.from({ length: 500 }, (_, at) => primitive(`r${at}`));
+  const { checks, rounds } = bench(cibOf(resources.join("")));
+  const facts = checks.facts({ isFresh: true });
+  await new Promise(setImmediate);
+  expect(rounds).toHaveLength(0);
+  expect((await facts).starts).toHaveLength(100);
+});

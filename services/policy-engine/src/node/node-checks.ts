@@ -14,6 +14,7 @@ import {
   type PreflightNeeds,
   type Fact,
   type AgentNeed,
+  agentNeeds,
   isFailedStart,
   isGuest,
   mayRunOn,
@@ -21,8 +22,9 @@ import {
   prerequisitesIn,
 } from "@quorate/health";
 import type { Clock } from "@quorate/runtime";
-import { startCalls } from "@quorate/scheduler";
+import { eachStartCall } from "@quorate/scheduler";
 import { sharedRun } from "../analysis/shared-run.ts";
+import { mapInSlices } from "./map-in-slices.ts";
 
 export interface NodeChecks {
   /** Unless `isFresh`, checks only what the configuration or a move has added since last time. */
@@ -71,11 +73,11 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
   let running: Promise<unknown> = Promise.resolve();
 
   /** Drops the results that no longer apply, and returns the plan for the present placement. */
-  function update(isFresh: boolean): Plan {
+  async function update(isFresh: boolean): Promise<Plan> {
     const cib = parts.cib();
     if (isFresh || plan?.configuration !== child(cib.root, "configuration"))
-      plan = planOf(cib, parts);
-    const active = activeResources(cib, [node]);
+      plan = await planOf(cib, parts);
+    const active = activeResources(parts.cib(), [node]);
     const starts = plan.starts.flatMap((start) => {
       if (!active.has(start.resource)) return start;
       return start.standard === "ocf" ? { ...start, isRunning: true, key: `+${start.key}` } : [];
@@ -102,7 +104,7 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
       pvfs2 = null,
       guests = [],
       starts: all,
-    } = update(isFresh);
+    } = await update(isFresh);
     const open = all.filter(({ resource }) => {
       const known = results.get(resource)?.facts;
       // Once a running resource has passed, a later complaint about its standbys is a real one
@@ -165,18 +167,19 @@ const NO_NEEDS: PreflightNeeds = {
 };
 const NO_QUESTIONS = { needs: NO_NEEDS, fenceDevices: [] };
 
-function planOf(cib: Cib, { node, clock, isWitness }: NodeCheckParts): Plan {
-  const all = preflightNeeds(cib, []);
+async function planOf(cib: Cib, { node, clock, isWitness }: NodeCheckParts): Promise<Plan> {
+  const all = preflightNeeds(cib, [], await mapInSlices(agentNeeds(cib), (need) => need));
   const needs = isWitness() ? { ...NO_NEEDS, fenceAgents: all.fenceAgents } : all;
   const devices = (isFencingEnabled(cib.root) ? fenceDevices(cib.root) : []).filter(
     (device) => gatewaysFor([device], [node]).length > 0,
   );
-  const calls = needs.agents.length === 0 ? null : startCalls(cib, clock.wallMs(), node);
+  const eachCall = needs.agents.length === 0 ? [] : eachStartCall(cib, clock.wallMs(), node);
+  const calls = new Map(await mapInSlices(eachCall, (call) => call));
   let prerequisitesOf: ReturnType<typeof prerequisitesIn> | undefined;
   let known: readonly string[] | undefined;
   const secrets = (): readonly string[] => (known ??= secretValues(cib.root));
-  const starts = needs.agents.flatMap((need) => {
-    const call = calls?.get(need.resource);
+  const starts = await mapInSlices(needs.agents, (need) => {
+    const call = calls.get(need.resource);
     if (call === undefined || !mayRunOn(need, node)) return [];
     const prerequisites = (): ReturnType<StartNeed["prerequisites"]> =>
       (prerequisitesOf ??= prerequisitesIn(cib, needs.agents))(need.resource);
@@ -191,7 +194,7 @@ function planOf(cib: Cib, { node, clock, isWitness }: NodeCheckParts): Plan {
     needs,
     pvfs2: hasPvfs2 ? cib : null,
     fenceDevices: devices,
-    starts,
+    starts: starts.flat(),
   };
 }
 
