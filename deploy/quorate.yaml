@@ -132,7 +132,7 @@ notifier:
   sinks:                        # example; default: none
     - name: admins
       kind: email
-      match: [ "node.lost", "fencing.*", "group.*", "resource.failed" ]
+      match: [ "node.lost", "fencing.*", "group.*", "resource.failed", "cluster.problem*" ]
       smtp: { host: mail.example.org, port: 25, secure: false, user: "", passwordFile: null }
       # secure: true means implicit TLS. Otherwise STARTTLS is used if offered; with a password it is required, unless host
       # is this machine (127.0.0.1, ::1, localhost). Optional keys:

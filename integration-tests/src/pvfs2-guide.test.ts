@@ -27,7 +27,7 @@ import { type Layout, makeLayout } from "./testbed/cluster-addresses-and-paths.t
 import { makeOwnDisks } from "./testbed/private-root-disks.ts";
 import { KIND, STEP_TIMEOUT_MS } from "./testbed/test-cluster.ts";
 
-const GUIDE = join(installation.root, "docs", "recipes", "pvfs2.md");
+const PAGES = ["docs/recipes/pvfs2.md", "docs/reference/pvfs2-heartbeat.md"];
 const TITLES = [
   "The 2007 script",
   "Describe the file system",
@@ -57,7 +57,9 @@ describe.runIf(KIND === "namespaces")("the guide", { timeout: 5 * STEP_TIMEOUT_M
     for (const cleanup of cleanups.toReversed()) await cleanup();
   });
 
-  const sections = guideSections(readFileSync(GUIDE, "utf8"));
+  const sections = PAGES.flatMap((page) =>
+    guideSections(readFileSync(join(installation.root, page), "utf8")),
+  );
   const steps = TITLES.flatMap((title) => sections.find((one) => one.title === title)!.steps);
   test.each(steps.map((step, at) => ({ name: nameOf(step, at), step })))("$name", ({ step }) =>
     follow(step),

@@ -60,6 +60,11 @@ test("links lead to files and headings that exist", () => {
   expect(links.length).toBeGreaterThan(0);
 });
 
+test("no page advises npx for Quorate, whose name in the public registry is not ours", () => {
+  const manual = PAGES.filter((page) => page !== "CHANGELOG.md");
+  expect(manual.filter((page) => /npx\s+quorate/.test(readText(page)))).toEqual([]);
+});
+
 test("files that pages name exist", () => {
   const isMade = /\/(?:dist|gen)\b/;
   const named = /`((?:bin|deploy|docs|integration-tests|libs|proto|scripts|services)\/[\w./-]+)`/g;

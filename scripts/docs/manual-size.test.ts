@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { readText, textFiles } from "./project-files.ts";
 
-const WORDS_MAX = 25_000;
-const PAGES_MAX = 17;
+const WORDS_MAX = 24_000;
+const PAGES_MAX = 18;
 const INDEX = "docs/README.md";
 /** The index, and the pages in docs/ itself that are about Quorate's design, not about a task. */
 const NOT_TASKS = [INDEX, "docs/architecture.md", "docs/benchmarks.md", "docs/decisions.md"];

@@ -12,7 +12,10 @@ import {
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { type PduRack, startPduRack } from "../pdu-rack.ts";
 
-const STEPS = sectionsOf("docs/two-nodes.md").flatMap(({ title, steps }) =>
+const INSTALL = sectionsOf("docs/install.md").filter(
+  ({ title }) => title === "Install the Debian package",
+);
+const STEPS = [...INSTALL, ...sectionsOf("docs/two-nodes.md")].flatMap(({ title, steps }) =>
   steps.map((step) => ({ step, name: `${title}: ${nameOf(step)}` })),
 );
 
