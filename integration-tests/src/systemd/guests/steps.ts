@@ -137,7 +137,7 @@ export const STEPS: Readonly<Record<StepKind, (scene: Scene) => Promise<void>>> 
       `cp ${fileOf(guest)} saved.xml && sed -i 's,</name>,</nam>,' ${fileOf(guest)}`,
     );
     await source.must("mv /usr/bin/virsh virsh");
-    await third.must(`quorate resource refresh ${guest} && ${IDLE}`);
+    await third.must(`quorate resource cleanup ${guest} && ${IDLE}`);
     await untilReported(scene, /is no domain XML: line 2|virsh: No such file/);
     await source.must("mv virsh /usr/bin/virsh");
     await untilReported(scene, /is no domain XML: line 2/);
