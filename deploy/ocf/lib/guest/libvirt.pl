@@ -13,12 +13,27 @@ sub cancellable_virsh {
     my ($is_cancelled, $limit_ms, @words) = @_;
     local $ENV{LC_ALL} = 'C';
     my @command = ('virsh', '--quiet', '--connect', parameter('hypervisor'), @words);
-    my ($code, $text) = in_child($limit_ms, sub { become(@command) }, $is_cancelled);
+    my ($code, $text) = $is_cancelled ? run_tethered($limit_ms, $is_cancelled, @command)
+        : run_program($limit_ms, @command);
     return $text =~ s/^\s+|\s+\z//gr if defined $code && $code == 0;
     my $seconds = sprintf '%.0f', $limit_ms / 1000;
     $@ = defined $code ? error_line($text)
         : "libvirt has not answered `virsh $words[0]` within $seconds s";
     return undef;
+}
+
+# The program is killed if the agent dies. An orphaned virsh would complete its migration, and
+# nobody would resume the guest.
+sub run_tethered {
+    my ($limit_ms, $is_cancelled, @command) = @_;
+    pipe(my $tether, my $held_by_agent) or die "no pipe: $!\n";
+    my $run = sub {
+        close $held_by_agent;
+        return become(@command) if fork() // return 127;
+        sysread $tether, my $nothing, 1;
+        kill 'KILL', -getpgrp();
+    };
+    return in_child($limit_ms, $run, $is_cancelled);
 }
 
 sub error_line {

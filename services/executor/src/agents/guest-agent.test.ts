@@ -297,3 +297,18 @@ test("validation names a missing or stopped libvirt, and a missing CPU feature",
   expect(await agent("validate-all")).toEqual(rejection(/couldn't find command: virsh/));
   expect([(await agent("monitor")).code, qemu.signalCode]).toEqual([0, null]);
 });
+
+test("a migration ends with its agent, because nobody else would resume the guest", async () => {
+  await launch();
+  program(
+    "virsh",
+    `case $4 in
+    --keepalive-interval) printf 'virsh # '; read line ;;
+    migrate) echo $$ >${root}/pid; kill -KILL $PPID; exec /bin/sleep 60 ;;
+    *) echo running ;;
+    esac`,
+  );
+  expect((await agent("migrate_to", { CRM_meta_migrate_target: "n2" })).code).toBe(null);
+  const pid = fs.readFileSync(join(root, "pid"), "utf8").trim();
+  await expect.poll(() => fs.existsSync(`/proc/${pid}/exe`), { timeout: 10_000 }).toBe(false);
+});
