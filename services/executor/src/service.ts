@@ -148,6 +148,7 @@ async function startExecutor({
   });
   const isSystemd = existsSync(BOOTED_MARK);
   if (isSystemd) void overrides.adopt(knownUnits(store));
+  closers.push(() => overrides.releaseDue());
   const starter = createProcessStarter(log, AGENT_UMASK);
   closers.push(() => starter.close());
   const watches = createWatches({ start: starter.run, log });

@@ -113,6 +113,29 @@ describe.runIf(HAS_MACHINES)("the jobs of a unit", { timeout: LIMIT_MS }, () => 
     await expectNoHarm();
   });
 
+  test.each([
+    { unit: "raced.service", text: service(`ExecStart=${DAEMON}`) },
+    { unit: "raced.socket", text: "[Socket]\nListenStream=/run/raced.sock\n" },
+  ])("a stop of $unit races with a reboot", async ({ unit, text }) => {
+    // The stop of this user begins the reboot, while the job of the resource is queued behind it
+    const user = service("ExecStart=/bin/sleep infinity", "ExecStop=/bin/systemctl reboot");
+    await cluster.install({
+      "raced.service": service(`ExecStart=${DAEMON}`),
+      [unit]: text,
+      "racer.service": `[Unit]\nRequires=${unit}\nAfter=${unit}\n${user}`,
+    });
+    await cluster.create(`systemd:${unit} op stop timeout=40s`);
+    const dropIns = (): Promise<string> =>
+      cluster.here.must(`systemctl show -P DropInPaths ${unit}`);
+    await expect.poll(dropIns, WAIT).toContain("quorate.conf");
+    await cluster.here.must("systemctl start racer");
+    const after = cluster.events.mark();
+    await cluster.move(cluster.there);
+    const joins = () => cluster.events.find({ type: "node.joined", node: "node1", after });
+    await expect.poll(joins, WAIT).not.toEqual([]);
+    await expectNoHarm();
+  });
+
   test(`${MOVES} moves outlast daemon-reexec and daemon-reload at random moments`, async () => {
     const delays = ["ExecStartPre=/bin/sleep 0.3", "ExecStop=/bin/sleep 0.3"];
     await cluster.install({ "busy.service": service(`ExecStart=${DAEMON} slow`, ...delays) });

@@ -56,13 +56,16 @@ next() {
 }
 case "$*" in
   "is-active web.service") next; echo "$state"; exit ${code};;
-  "show "*" -- web.service shutdown.target")
+  "show "*" -- web.service shutdown.target quorate-leave.service")
     next
     echo "${properties}
 Id=web.service
 ActiveState=$state
 
 Id=shutdown.target
+ActiveState=inactive
+
+Id=quorate-leave.service
 ActiveState=inactive"
     exit 0;;
   "--no-ask-password --no-block "*" -- web.service") rm -f ${dir}/before; exit ${exit};;

@@ -75,7 +75,10 @@ export interface SystemdOptions {
   /** Where the control groups are mounted. Default: /sys/fs/cgroup. */
   readonly cgroups?: string;
   /** Manages the drop-ins of cluster-controlled units. Default: no drop-ins are written. */
-  readonly overrides?: Pick<UnitOverrides, "hold" | "release" | "isResource">;
+  readonly overrides?: Pick<
+    UnitOverrides,
+    "hold" | "release" | "releaseSoon" | "releaseDue" | "isResource"
+  >;
 }
 
 export function createSystemdRunner(options: SystemdOptions): AgentRunner {
@@ -118,6 +121,7 @@ class UnitRun {
   /** The result of the most recent request, if that request failed. */
   #refusal: RunResult | null = null;
   #missing: Missing | null = null;
+  #hasSeenLeave = false;
 
   constructor({ unit, request, options, decide }: UnitRunParts) {
     this.#unit = unit;
@@ -155,7 +159,7 @@ class UnitRun {
     const { task } = this.#request.operation;
     const { overrides } = this.#options;
     const beganMs = performance.now();
-    if (task === "stop") await Promise.race([overrides?.release(this.#unit), this.#over.promise]);
+    if (task === "stop") overrides?.releaseSoon(this.#unit);
     let unfinished = timedOut("systemd did not answer");
     while (!this.#isOver) {
       try {
@@ -189,6 +193,10 @@ class UnitRun {
         return { kind: "wait", reason: `${this.#unit} is still ${state}` };
     }
     const observation = await this.#observer.observe();
+    if (observation.isLeaving && !this.#hasSeenLeave && task !== "monitor") {
+      await this.#freeJobs();
+      return this.#step();
+    }
     const step = this.#decide(observation, this.#requests);
     if (step.kind !== "request") return step;
     for (const call of step.calls) {
@@ -197,6 +205,14 @@ class UnitRun {
     }
     this.#requests = afterRequest(this.#requests, observation, this.#refusal === null);
     return step;
+  }
+
+  /** Keeps this operation's jobs from waiting for the node's leave, which waits for them. */
+  async #freeJobs(): Promise<void> {
+    this.#hasSeenLeave = true;
+    // A stop that was requested before a shutdown needs other options now
+    this.#requests = { ...this.#requests, coveredJobs: new Set() };
+    await Promise.race([this.#options.overrides?.releaseDue(), this.#over.promise]);
   }
 
   #verdict(step: Exclude<UnitStep, { kind: "wait" | "request" }>): RunOutcome {

@@ -22,6 +22,8 @@ export interface ObserverPorts {
 
 /** This unit has a job while the machine shuts down. */
 const SHUTDOWN = "shutdown.target";
+/** This unit has a job while the node leaves, at shutdown or because Quorate is stopped. */
+const LEAVE = "quorate-leave.service";
 /** How often one observation queries systemd to follow the relations between units. */
 const QUERIES_MAX = 5;
 
@@ -41,10 +43,10 @@ export class UnitObserver {
   }
 
   /** Rejects if a state or a list of processes is unknown. */
-  async observe(): Promise<Observation> {
+  async observe(): Promise<Observation & { readonly isLeaving: boolean }> {
     for (let queries = 1; ; queries += 1) {
       const scope = this.#scope;
-      const all = await this.#ports.show([...new Set([...scope.keys(), SHUTDOWN])]);
+      const all = await this.#ports.show([...new Set([...scope.keys(), SHUTDOWN, LEAVE])]);
       const statuses = new Map([...all].filter(([unit]) => scope.has(unit)));
       this.#scope = widenScope(scope, statuses, this.#ports.isResource);
       const isComplete = this.#scope.size === scope.size;
@@ -52,7 +54,8 @@ export class UnitObserver {
       const [self, ...related] = await this.#withSurvivors(scope, statuses);
       assert(self !== undefined, "the scope contains the resource's unit");
       const isShuttingDown = typeof all.get(SHUTDOWN)?.job === "string";
-      return { self, related, isComplete, isShuttingDown };
+      const isLeaving = isShuttingDown || typeof all.get(LEAVE)?.job === "string";
+      return { self, related, isComplete, isShuttingDown, isLeaving };
     }
   }
 

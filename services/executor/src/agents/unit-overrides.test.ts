@@ -15,7 +15,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Operation } from "@quorate/executor";
 import { readUnitProblems, silentLogger } from "@quorate/runtime";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createSystemdRunner } from "./systemd-agent.ts";
 import { UnitOverrides, knownUnits } from "./unit-overrides.ts";
 
@@ -41,6 +41,7 @@ case "$*" in
         case $file in *x2d*) path=$(printf '"%s"' "$path" | sed 's/\\\\/&&/g');; esac
         [ -e "$file" ] && paths="$paths $path"
       done
+      [ -e ${dir}/job-"$unit" ] && echo Job=7
       [ "$unit" = web.socket ] && echo "Triggers=web.service"
       cat ${dir}/loaded/"$unit".d/* 2>/dev/null | grep ^Restart= | tail -n 1
       printf 'Id=%s\\nDropInPaths=%s\\nActiveState=%s\\n\\n' "$unit" "$paths" "$(cat ${dir}/state)"
@@ -94,15 +95,60 @@ async function run(task: string, intervalMs = 0): Promise<number> {
   return outcome.rc;
 }
 
-test("installs the drop-in after the start, keeps it during monitors, and removes it before the stop", async () => {
+test("installs the drop-in after the start, keeps it during monitors, and removes it after the stop", async () => {
   expect(await run("start")).toBe(0);
   await expect.poll(loaded).toEqual(["web.service.d"]);
   expect(textOf("web.service")).toMatch(/^Before=quorate-leave.service$/m);
   expect(textOf("web.service")).toMatch(/^Restart=no$/m);
   for (let count = 0; count < 3; count += 1) expect(await run("monitor", 1_000)).toBe(0);
   expect(await run("stop")).toBe(0);
-  expect(calls()).toEqual(["start", "reload", "reload", "stop"]);
+  expect(calls()).toEqual(["start", "reload", "web.service.d", "stop"]);
+  expect(overrides.isResource("web.service")).toBe(false);
+  await overrides.releaseDue();
   expect(readdirSync(join(dir, "system"))).toEqual([]);
+});
+
+test("a stopped unit loses its drop-in without a further operation", async () => {
+  await overrides.hold("web.service");
+  vi.useFakeTimers();
+  overrides.releaseSoon("web.service");
+  vi.runAllTimers();
+  vi.useRealTimers();
+  await expect.poll(calls, { timeout: 20_000 }).toEqual(["reload", "reload"]);
+  expect(loaded()).toEqual([]);
+});
+
+test("a restart keeps the drop-in, and needs no reload", async () => {
+  await overrides.hold("web.service");
+  expect([await run("stop"), await run("start")]).toEqual([0, 0]);
+  await overrides.releaseDue();
+  await overrides.hold("web.service");
+  expect(calls()).toEqual(["reload", "web.service.d", "start"]);
+  expect(overrides.isResource("web.service")).toBe(true);
+});
+
+test.each([
+  { unit: "shutdown.target", task: "stop", state: "active" },
+  { unit: "quorate-leave.service", task: "stop", state: "active" },
+  { unit: "quorate-leave.service", task: "start", state: "inactive" },
+])("while $unit has a job, due drop-ins go before a $task", async ({ unit, task, state }) => {
+  writeFileSync(join(dir, "state"), state);
+  await Promise.all(["web.service", "db.service"].map((one) => overrides.hold(one)));
+  overrides.releaseSoon("db.service");
+  if (task === "start") overrides.releaseSoon("web.service");
+  writeFileSync(join(dir, `job-${unit}`), "");
+  expect(await run(task)).toBe(0);
+  await overrides.release("web.service");
+  expect(calls().filter((call) => call !== "reload")).toEqual([task]);
+});
+
+test("the next executor does not keep the drop-in of a stopped unit", () => {
+  const records = ["stop web 2", "start web 1", "start db 4", "stop db 3"].map((line) => {
+    const [task, type, callId] = line.split(" ");
+    const result = { callId: Number(callId), operation: { resource: type, task, agent: { type } } };
+    return [line, Buffer.from(JSON.stringify(result))];
+  });
+  expect([...knownUnits({ range: () => records })]).toEqual(["db.service"]);
 });
 
 test("installs a missing drop-in on a recurring monitor, but not on a probe", async () => {

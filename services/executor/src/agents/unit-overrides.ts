@@ -3,9 +3,10 @@
  * drop-in, systemd never restarts the unit, and at shutdown stops the unit only after the node has
  * left the cluster.
  *
- * The drop-in is added after the cluster starts the unit and removed before the cluster stops it.
- * Otherwise, during shutdown, systemd would make the start or stop wait for
- * `quorate-leave.service`, which in turn waits for that start or stop.
+ * The drop-in is added after the cluster starts the unit, and removed some seconds after a stop
+ * begins, so that no operation waits for a reload of systemd. While `quorate-leave.service` stops,
+ * the drop-in must go first: systemd would make a start or stop wait for that service, which in
+ * turn waits for the start or stop.
  *
  * We query systemd to learn whether a drop-in is loaded, because an earlier executor may have
  * exited between changing the file and reloading systemd. Source: systemd.unit(5);
@@ -48,6 +49,9 @@ const ASK_MS = 10_000;
  */
 const RELOAD_MS = 60_000;
 
+/** A unit that restarts within this time keeps its drop-in, and so needs no reload at all. */
+const RELEASE_DELAY_MS = 5_000;
+
 /** The pauses before a failed call is repeated. Calls fail while systemd re-executes itself. */
 const RETRY_PAUSES_MS = [50, 100, 200, 400, 800, 1_600];
 
@@ -61,13 +65,15 @@ export interface UnitOverridesOptions {
   readonly log: Logger;
 }
 
-/** Returns the systemd units that appear in this node's operation history. */
+/** Returns the systemd units in this node's operation history, except those that were stopped. */
 export function knownUnits(store: Pick<Store, "range">): ReadonlySet<string> {
-  const operations = Array.from(
+  const results = Array.from(
     store.range("history/"),
-    ([, value]) => (JSON.parse(Buffer.from(value).toString()) as OperationResult).operation,
-  );
-  return new Set(operations.map(({ agent }) => unitOf(agent.type)));
+    ([, value]) => JSON.parse(Buffer.from(value).toString()) as OperationResult,
+  ).sort((a, b) => a.callId - b.callId);
+  const newest = new Map(results.map(({ operation }) => [operation.resource, operation]));
+  const unstopped = [...newest.values()].filter(({ task }) => task !== "stop");
+  return new Set(unstopped.map(({ agent }) => unitOf(agent.type)));
 }
 
 export class UnitOverrides {
@@ -82,6 +88,8 @@ export class UnitOverrides {
    * query systemd again only after it has reloaded its unit files.
    */
   readonly #checked = new Map<string, number>();
+  /** The units whose stop has begun, and whose drop-in has not been removed yet. */
+  readonly #dueReleases = new Map<string, NodeJS.Timeout>();
   #reload: Promise<void> = Promise.resolve();
   #nextReload: Promise<void> | null = null;
 
@@ -94,6 +102,7 @@ export class UnitOverrides {
    * restart the unit all the same. Never rejects, because the unit also works without the drop-in.
    */
   hold(unit: string): Promise<void> {
+    this.#cancelRelease(unit);
     const isChecked = this.#checked.get(unit) === this.#loadMark();
     if (isChecked && existsSync(this.#fileOf(unit))) return Promise.resolve();
     return this.#afterOthers(unit, async () => {
@@ -112,8 +121,11 @@ export class UnitOverrides {
   }
 
   /** Removes the drop-in of a unit that is stopped or about to be stopped. Never rejects. */
-  release(unit: string): Promise<void> {
-    return this.#afterOthers(unit, async () => {
+  async release(unit: string): Promise<void> {
+    const due = this.#dueReleases.get(unit);
+    clearTimeout(due);
+    this.#checked.delete(unit);
+    await this.#afterOthers(unit, async () => {
       this.#checked.delete(unit);
       const { status } = await this.#ask(unit);
       const changes = [unit, ...this.#triggered(status)].map((name) => this.#remove(name));
@@ -121,11 +133,24 @@ export class UnitOverrides {
       if (changes.includes(true) || isLoaded) await this.#reloadOnce();
       recordUnitProblem(this.#options.run, unit, null);
     });
+    if (this.#dueReleases.get(unit) === due) this.#dueReleases.delete(unit);
+  }
+
+  /** Call when a stop begins. Removes the drop-in later, unless `hold` is called first. */
+  releaseSoon(unit: string): void {
+    this.#cancelRelease(unit);
+    const timer = setTimeout(() => void this.release(unit), RELEASE_DELAY_MS);
+    this.#dueReleases.set(unit, timer.unref());
+  }
+
+  /** Removes now the drop-ins that `releaseSoon` would remove later. Never rejects. */
+  async releaseDue(): Promise<void> {
+    await Promise.all([...this.#dueReleases.keys()].map((unit) => this.release(unit)));
   }
 
   /** True if the cluster runs the unit on this node as a resource. */
   isResource(unit: string): boolean {
-    return this.#read(this.#fileOf(unit)) === resourceDropIn(unit);
+    return !this.#dueReleases.has(unit) && this.#read(this.#fileOf(unit)) === resourceDropIn(unit);
   }
 
   /**
@@ -141,6 +166,11 @@ export class UnitOverrides {
     const removed = ours.filter((unit) => !known.has(unit)).map((unit) => this.release(unit));
     const old = ours.filter((unit) => known.has(unit) && isOld(unit));
     await Promise.all([...removed, ...old.map((unit) => this.hold(unit))]);
+  }
+
+  #cancelRelease(unit: string): void {
+    clearTimeout(this.#dueReleases.get(unit));
+    this.#dueReleases.delete(unit);
   }
 
   #afterOthers(unit: string, change: () => Promise<void>): Promise<void> {
