@@ -308,3 +308,36 @@ test("a node takes part in no more migrations than the limit allows", () => {
   expect(render(walk.succeeded(0))).toBe("c");
   expect(render(walk.succeeded(2))).toBe("b");
 });
+
+/** Returns independent operations on one node. */
+function operationsOf(tasks: readonly string[]): Action[] {
+  const common = { kind: "rsc", node: "n1", router: null, after: [] };
+  return tasks.map((task, id) => ({
+    ...common,
+    id,
+    task,
+    resource: task,
+    intervalMs: task === "monitor" ? 10_000 : 0,
+  }));
+}
+
+test.each([
+  { limits: {}, builtIn: 2, want: 16 },
+  { limits: {}, builtIn: 16, want: 32 },
+  { limits: {}, builtIn: 64, want: 64 },
+  { limits: { batchLimit: 5 }, builtIn: 2, want: 5 },
+  { limits: { nodeActionLimit: 3 }, builtIn: 2, want: 3 },
+])("$want quick actions start with $limits and $builtIn slots", ({ limits, builtIn, want }) => {
+  const actions = operationsOf(Array.from({ length: 100 }, () => "start"));
+  const walk = new Walk({ actions, batchLimit: 0, ...limits }, builtIn, () => true);
+  expect(walk.begin()).toHaveLength(want);
+  expect(walk.succeeded(0)).toHaveLength(1);
+});
+
+test.each([
+  { isQuick: true, first: "start" },
+  { isQuick: false, first: "monitor" },
+])("only a quick start overtakes a recurring monitor: $first", ({ isQuick, first }) => {
+  const graph = { actions: operationsOf(["monitor", "start"]), batchLimit: 1 };
+  expect(render(new Walk(graph, 4, () => isQuick).begin())).toBe(first);
+});

@@ -6,13 +6,14 @@
  * Invariants:
  * - An action starts only after all actions in its `after` have succeeded.
  * - At most `batchLimit` actions are in flight, and at most `nodeLimit` per node. A fencing waits
- *   for neither limit (invariant 9).
+ *   for neither limit (invariant 9). Quick actions may exceed a limit that the graph does not set.
  * - No action starts after a failure, unless the failed action has `canFail`.
  * - `ended` is emitted exactly once, when no action is in flight.
  *
  * Source: Pacemaker Administration, "How transitions work".
  */
 import type { NodeName } from "@quorate/core";
+import { ActionLimit } from "./action-limit.ts";
 import type { Action, ActionId, Graph } from "./graph.ts";
 import { ReadyActions, executorOf } from "./ready-actions.ts";
 
@@ -30,33 +31,49 @@ export type WalkEffect =
 
 /** Maximum number of actions in flight if the graph sets no limit. */
 const BATCH_LIMIT_DEFAULT = 32;
+/** Quick actions widen a node's limit no further, because sent commands outlive an aborted plan. */
+const QUICK_PER_NODE_MAX = 32;
 
 /** `early`: an adopted action has succeeded before its predecessors. */
 type State = "waiting" | "inFlight" | "postponed" | "early" | "succeeded" | "failed";
 
 export class Walk {
   readonly graph: Graph;
-  readonly #batchLimit: number;
+  readonly #batchLimit: ActionLimit;
   readonly #nodeLimit: number;
   readonly #hasFencing: boolean;
-  /** Number of operations in flight on each node's executor. */
-  readonly #busy = new Map<NodeName, number>();
+  /** The operations in flight on each node's executor. */
+  readonly #busy = new Map<NodeName, ActionLimit>();
   readonly #state: State[];
   /** For each action, the number of predecessors that have not succeeded yet. */
   readonly #missing: number[];
   readonly #followers: ActionId[][];
   readonly #ready = new ReadyActions();
-  readonly #inFlight = new Set<Action>();
+  /** The value is true if the action counted as quick when it started. */
+  readonly #inFlight = new Map<Action, boolean>();
+  readonly #isQuick: (action: Action) => boolean;
   #postponed = 0;
   #succeeded = 0;
   #stopped: { readonly outcome: "failed"; readonly detail: string } | null = null;
   #ended = false;
 
-  /** `nodeLimit` is the per-node action limit to use if the graph sets none. */
-  constructor(graph: Graph, nodeLimit: number = Number.POSITIVE_INFINITY) {
+  /**
+   * `nodeLimit` is the per-node action limit to use if the graph sets none. `isQuick` predicts
+   * whether an action will end almost at once.
+   */
+  constructor(
+    graph: Graph,
+    nodeLimit: number = Number.POSITIVE_INFINITY,
+    isQuick: (action: Action) => boolean = () => false,
+  ) {
     this.graph = graph;
     this.#nodeLimit = graph.nodeActionLimit ?? nodeLimit;
-    this.#batchLimit = graph.batchLimit > 0 ? graph.batchLimit : BATCH_LIMIT_DEFAULT;
+    this.#batchLimit = new ActionLimit(
+      graph.batchLimit > 0
+        ? { slots: graph.batchLimit, actionsMax: graph.batchLimit }
+        : { slots: BATCH_LIMIT_DEFAULT, actionsMax: Number.POSITIVE_INFINITY },
+    );
+    this.#isQuick = isQuick;
     this.#hasFencing = graph.actions.some(isFencing);
     this.#state = graph.actions.map(() => "waiting");
     this.#missing = graph.actions.map((action) => action.after.length);
@@ -145,13 +162,17 @@ export class Walk {
     return ["inFlight", "early", "succeeded"].includes(this.#state[id] ?? "");
   }
 
+  isInFlight(id: ActionId): boolean {
+    return this.#state[id] === "inFlight";
+  }
+
   hasSucceeded(id: ActionId): boolean {
     return this.#state[id] === "early" || this.#state[id] === "succeeded";
   }
 
   /** Returns the actions in id order. */
   inFlight(): readonly Action[] {
-    return [...this.#inFlight].sort((a, b) => a.id - b.id);
+    return [...this.#inFlight.keys()].sort((a, b) => a.id - b.id);
   }
 
   /** Returns the actions that only a limit keeps from starting. */
@@ -172,23 +193,32 @@ export class Walk {
   }
 
   #count(action: Action, change: 1 | -1): void {
-    if (change === 1) this.#inFlight.add(action);
+    const isQuick = this.#inFlight.get(action) ?? this.#isQuick(action);
+    if (change === 1) this.#inFlight.set(action, isQuick);
     else this.#inFlight.delete(action);
+    this.#batchLimit.count(change, isQuick);
     const executor = executorOf(action);
-    if (executor !== null) this.#busy.set(executor, (this.#busy.get(executor) ?? 0) + change);
+    if (executor !== null) this.#limitOf(executor).count(change, isQuick);
   }
 
-  /**
-   * Removes and returns the ready action with the lowest id that the batch and node limits allow to
-   * start.
-   */
+  #limitOf(executor: NodeName): ActionLimit {
+    if (!this.#busy.has(executor)) {
+      const slots = this.#nodeLimit;
+      const actionsMax = this.graph.nodeActionLimit ?? Math.max(slots, QUICK_PER_NODE_MAX);
+      this.#busy.set(executor, new ActionLimit({ slots, actionsMax }));
+    }
+    return this.#busy.get(executor)!;
+  }
+
+  /** Removes and returns the next ready action that the batch and node limits allow to start. */
   #takeReady(): Action | null {
     if (this.#stopped !== null) return null;
-    if (this.#inFlight.size >= this.#batchLimit)
+    if (!this.#batchLimit.hasRoom)
       return this.#hasFencing ? this.#ready.take((executor) => executor === null, isFencing) : null;
     return this.#ready.take(
-      (executor) => executor === null || (this.#busy.get(executor) ?? 0) < this.#nodeLimit,
+      (executor) => executor === null || this.#limitOf(executor).hasRoom,
       (action) => action.task !== "migrate_to" || !this.#exceedsMigrationLimit(action),
+      this.#isQuick,
     );
   }
 

@@ -19,6 +19,7 @@ import {
   transitionKey,
 } from "../../io/action-to-operation.ts";
 import type { OpenOperation } from "./in-flight-operations.ts";
+import { QuickOperations } from "./quick-operations.ts";
 import { withThresholdMark } from "./threshold-mark.ts";
 
 /** The effects that a transition needs, implemented by the DC. */
@@ -64,6 +65,7 @@ export class TransitionRun {
   /** The log index at which they were last checked. */
   #checkedAt = 0;
   readonly #sent = new Set<number>();
+  readonly #quick = new QuickOperations();
   #end: RunEnd | null = null;
 
   constructor(options: {
@@ -78,7 +80,7 @@ export class TransitionRun {
   }) {
     this.transition = options.transition;
     this.trigger = options.trigger;
-    this.#walk = new Walk(options.graph, options.nodeActionLimit);
+    this.#walk = new Walk(options.graph, options.nodeActionLimit, (one) => this.#quick.has(one));
     this.#session = options.session;
     this.#replica = options.replica;
     this.#ports = options.ports;
@@ -174,7 +176,8 @@ export class TransitionRun {
   /** Returns true if the result belongs to this transition. */
   onResult(result: OperationResult, time: Time): boolean {
     const id = this.#actionOfResult(result);
-    if (id === null || !this.#walk.inFlight().some((action) => action.id === id)) return false;
+    if (id === null || !this.#walk.isInFlight(id)) return false;
+    this.#quick.onResult(this.graph.actions[id]!, result);
     if (result.status === "cancelled" || isFailure(result))
       this.actionFailed(id, `${result.status}, rc ${result.rc}`, time);
     else this.actionSucceeded(id, time);

@@ -6,7 +6,8 @@
 type Descriptions = Readonly<Record<string, string>>;
 
 export const CLUSTER_DESCRIPTIONS: Descriptions = {
-  "batch-limit": "How many actions may run at once in the whole cluster; 0 sets no limit",
+  "batch-limit":
+    "How many actions may run at once in the whole cluster; 0 means 32, or more if they are quick",
   "cluster-infrastructure": "The name of the membership layer",
   "cluster-name": "The cluster's name, which rules can test as #cluster-name",
   "concurrent-fencing": "Fence several lost nodes at the same time instead of one by one",
