@@ -205,3 +205,4 @@ export { explainWithHolds } from "./explain/explain-with-holds.ts";
 export { leaveHolds } from "./preview/leave-holds.ts";
 export { knownHolds, plannedHolds } from "./problems/reported-holds.ts";
 export { Housekeeping } from "./io/housekeeping.ts";
+export { RecoveryWait } from "./background/recovery-wait.ts";

@@ -129,3 +129,22 @@ test("a fix of the configuration is evaluated at once, although the status keeps
   run(4, change);
   expect(watch.findings).toEqual([]);
 });
+
+test("a deposed DC forgets its due evaluation", () => {
+  const { replica, state, run } = bench();
+  run(5);
+  replica.view = { ...replica.view, dc: "n2" };
+  run(3_600);
+  replica.view = { ...replica.view, dc: "n1" };
+  run(5);
+  expect(state.evaluations).toBe(0);
+});
+
+test("an evaluation waits for a transition without progress, but only for five minutes", () => {
+  const { context, state, run } = bench();
+  Object.assign(context.engine, { isInTransition: true });
+  run(299);
+  expect(state.evaluations).toBe(0);
+  run(2);
+  expect(state.evaluations).toBe(1);
+});

@@ -15,6 +15,7 @@ import {
 import { privateName } from "../node-state/private-attributes.ts";
 import { isAtRest } from "../rolling/advance-run.ts";
 import { workingPeers } from "../node-state/working-peers.ts";
+import { RecoveryWait } from "./recovery-wait.ts";
 import { type TaskContext, isDc } from "./task-context.ts";
 
 /** Evaluates the readiness outside the policy loop. Passes null if that failed. */
@@ -43,6 +44,7 @@ const CAUSE_LENGTH_MAX = 200;
 export class ReadinessWatch {
   readonly #context: TaskContext;
   readonly #evaluate: EvaluateReadiness;
+  readonly #recovery = new RecoveryWait();
   #readiness: Readiness | null = null;
   #findings: readonly Finding[] | null = null;
   #seen: { readonly cib: Cib; readonly marks: readonly unknown[] } | null = null;
@@ -69,12 +71,13 @@ export class ReadinessWatch {
   }
 
   tick(): void {
-    if (!isDc(this.#context) || isClusterStopRequested(this.#context.engine.replica.cib)) {
-      this.#readiness = this.#findings = this.#seen = null;
-      return;
-    }
     const { engine, timers } = this.#context;
     const nowMs = timers.nowMs();
+    const mustWait = this.#recovery.mustWait(engine, nowMs);
+    if (!isDc(this.#context) || isClusterStopRequested(engine.replica.cib)) {
+      this.#readiness = this.#findings = this.#seen = this.#changes = null;
+      return;
+    }
     const { cib, nodes, fences, drills, run } = engine.replica;
     // The loss of a witness, a failed fencing and a drill do not change the CIB
     const marks = [workingPeers(engine.report).length, fences.at(-1), drills];
@@ -88,7 +91,7 @@ export class ReadinessWatch {
       this.#checks.present = nodeChecksOf(engine.replica);
       this.#changes = { firstMs: this.#changes?.firstMs ?? nowMs, lastMs: nowMs };
     }
-    if (this.#changes === null || nowMs < this.#notBeforeMs) return;
+    if (this.#changes === null || nowMs < this.#notBeforeMs || mustWait) return;
     if ([...nodes.values()].some(({ condition }) => condition === "fencing")) return;
     // A rolling run gives up redundancy on purpose, and checks the readiness before each node
     if (run?.turn && !isAtRest(run)) return;

@@ -1,14 +1,19 @@
 /** Connects the node check to this machine's programs, to its timer and to the log. */
 import { reasonOf } from "@quorate/core";
 import { checkNode } from "@quorate/machine";
-import { type BackgroundTasks, type Engine, NODE_CHECK_ATTRIBUTE } from "@quorate/policy-engine";
+import {
+  type BackgroundTasks,
+  type Engine,
+  NODE_CHECK_ATTRIBUTE,
+  RecoveryWait,
+} from "@quorate/policy-engine";
 import { createProcessStarter, every, programVersion, witnessesOf } from "@quorate/runtime";
 import { NODE_CHECK_TICK_MS, type NodeChecks, createNodeChecks } from "../node/node-checks.ts";
 import type { StartOptions } from "./start-options.ts";
 
 export function startNodeChecks(
   { config, live, clock, log, shutdown }: StartOptions,
-  engine: Pick<Engine, "replica">,
+  engine: Pick<Engine, "replica" | "isInTransition">,
   attributes: () => BackgroundTasks["attributes"],
 ): NodeChecks {
   const { node, paths } = config;
@@ -37,9 +42,10 @@ export function startNodeChecks(
       if (isMember()) attributes().set({ node, name: NODE_CHECK_ATTRIBUTE, value, dampenMs: 0 });
     },
   });
+  const recovery = new RecoveryWait();
   let isBusy = false;
   const cancel = every(NODE_CHECK_TICK_MS, () => {
-    if (isBusy || !isMember()) return;
+    if (recovery.mustWait(engine, clock.nowMs()) || isBusy || !isMember()) return;
     isBusy = true;
     void checks
       .tick()
