@@ -145,3 +145,5 @@ export const MANUAL_WORK_LEVEL = 9;
 export const DISK_LEVEL = 9;
 /** From this level on, probes show where a resource runs after its migration has failed. */
 export const FAILED_MIGRATION_LEVEL = 9;
+/** From this level on, a claim does not repeat a history that the log has (ADR 0006). */
+export const SHORT_CLAIM_LEVEL = 9;

@@ -21,6 +21,7 @@ import { isLastingFailure } from "./lasting-failure.ts";
 import { isRecheck, withoutMarks } from "./marks.ts";
 import { Gate, type Refusal } from "./command-admission.ts";
 import { CANCELLED_BY_DC, History, changesState, isProbe, isTask } from "./history.ts";
+import { digestOfResults } from "./history-digest.ts";
 import { isolationStops } from "./isolation-stops.ts";
 import { type Job, ResourceQueues, type Run, isOverdue } from "./resource-queues.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
@@ -73,6 +74,8 @@ export interface ExecutorCore {
   mayBegin(operation: Operation, nowMs: MonotonicMs): boolean;
   /** The core needs no tick before this time. While it has work, the time is in the past. */
   readonly nextTickMs: MonotonicMs;
+  /** True while results wait for others, to be reported together. */
+  readonly isGathering: boolean;
 }
 
 export function createExecutorCore(options: ExecutorCoreOptions): ExecutorCore {
@@ -155,6 +158,10 @@ class Core implements ExecutorCore {
   get nextTickMs(): MonotonicMs {
     const isIdle = this.#queues.isEmpty() && this.#reports.isEmpty && this.#leftovers.size === 0;
     return isIdle ? this.#recurring.nextDueMs : Number.NEGATIVE_INFINITY;
+  }
+
+  get isGathering(): boolean {
+    return this.#reports.isGathering;
   }
 
   noteQuorum(connected: boolean, nowMs: MonotonicMs): void {
@@ -259,7 +266,11 @@ class Core implements ExecutorCore {
     }
   }
 
-  #claim({ authority, dc }: Extract<ExecutorRequest, { kind: "claim" }>): ExecutorReply {
+  #claim({
+    authority,
+    dc,
+    loggedDigest,
+  }: Extract<ExecutorRequest, { kind: "claim" }>): ExecutorReply {
     const { record, session } = this.#gate;
     const refusal = this.#gate.claim(authority, dc);
     if (refusal !== null) return this.#refused(refusal);
@@ -277,13 +288,16 @@ class Core implements ExecutorCore {
     const leftover = [...this.#leftovers.values()]
       .map(({ operation }) => operation)
       .filter(({ intervalMs }) => intervalMs === 0);
+    const history = this.#history.relevant();
+    const isLogged =
+      loggedDigest !== undefined && loggedDigest === digestOfResults(this.#gate.session, history);
     return {
       kind: "claimed",
       node: this.#node,
       bootId: this.#bootId,
       session: this.#gate.session,
       authority: this.#gate.record.authority,
-      history: this.#history.relevant(),
+      ...(isLogged ? { history: [], loggedDigest } : { history }),
       inFlight: [...leftover, ...running, ...this.#queues.waiting()],
     };
   }
@@ -893,7 +907,8 @@ class Core implements ExecutorCore {
 
   #report({ nowMs }: Time): void {
     const { dc } = this.#gate;
-    const batch = dc === null ? null : this.#reports.due(nowMs);
+    const batch =
+      dc === null ? null : this.#reports.due(nowMs, this.#queues.expectedResults(nowMs));
     if (dc === null || batch === null) return;
     const { session, record } = this.#gate;
     this.#effects.push({

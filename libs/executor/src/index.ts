@@ -62,3 +62,4 @@ export {
   isDiskRequest,
 } from "./disk-grants.ts";
 export { isSameDefinition } from "./held-definitions.ts";
+export { type ResultIdentity, historyDigest } from "./history-digest.ts";

@@ -42,6 +42,8 @@ interface ResourceQueue {
 /** Maximum number of queued commands per resource. The DC rarely sends more than two at once. */
 const WAITING_MAX = 32;
 const WAITING_TOTAL_MAX = 1_024;
+/** A run that has lasted this long is not expected to end soon. */
+const SLOW_RUN_MS = 1_000;
 
 export class ResourceQueues {
   readonly #parallelMax: number;
@@ -125,6 +127,14 @@ export class ResourceQueues {
 
   runs(): Run[] {
     return [...this.#queues.values()].flatMap((queue) => queue.run ?? []);
+  }
+
+  /** Returns the number of running commands that will probably have a result soon. */
+  expectedResults(nowMs: MonotonicMs): number {
+    let count = 0;
+    for (const { run } of this.#queues.values())
+      if (run !== null && !run.repeat && nowMs - run.startedNowMs < SLOW_RUN_MS) count += 1;
+    return count;
   }
 
   run(callId: number): Run | null {

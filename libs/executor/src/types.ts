@@ -84,7 +84,13 @@ export type ExecutorRequest =
    * A DC takes control of the executor. The executor stores the DC's authority (term and view), and
    * from then on refuses requests with an older authority.
    */
-  | { readonly kind: "claim"; readonly authority: Authority; readonly dc: NodeName }
+  | {
+      readonly kind: "claim";
+      readonly authority: Authority;
+      readonly dc: NodeName;
+      /** The digest of the history in the log. If absent, the reply has the whole history. */
+      readonly loggedDigest?: string;
+    }
   /**
    * Runs an operation. The DC numbers its commands consecutively, starting at 1 each time it takes
    * control of the executor.
@@ -155,6 +161,8 @@ export type ExecutorReply =
       readonly history: readonly OperationResult[];
       /** Operations running or queued now; their results follow as reports. */
       readonly inFlight: readonly Operation[];
+      /** The claim's digest, if the executor's history has the same. `history` is then empty. */
+      readonly loggedDigest?: string;
     }
   /**
    * The command was accepted, now or earlier. `sequence` is the highest sequence number accepted so

@@ -4,6 +4,7 @@
  * result, so the next report makes up for a lost report.
  */
 import type { MonotonicMs } from "@quorate/core";
+import { isFailure } from "./failure.ts";
 import { operationKey } from "./store-records.ts";
 import type { OperationResult } from "./types.ts";
 
@@ -20,6 +21,10 @@ export interface ReportBatch {
 
 const REPEAT_MS = 500;
 const BATCH_MAX = 32;
+/** A busy executor sends new results once it has this many, or the oldest has waited this long. */
+const GATHER = { results: 16, ms: 100 };
+/** An executor is busy if it expects this many results soon, and has reported this recently. */
+const BUSY = { expectedMin: 4, reportedWithinMs: 500 };
 /**
  * Maximum total length of the operation parameters in one report, in characters. The limit exists
  * because a report must fit into one bus message and one Raft log entry. The first result is
@@ -37,6 +42,13 @@ export class ReportWindow {
   #lastSequence = 0;
   #sentSequence = 0;
   #sentAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
+  /** Unlike `#sentAtMs`, only a claim resets this time. */
+  #reportedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
+  #gathersSinceMs: MonotonicMs | null = null;
+
+  get isGathering(): boolean {
+    return this.#gathersSinceMs !== null;
+  }
 
   get isEmpty(): boolean {
     return this.#pending.length === 0;
@@ -78,6 +90,7 @@ export class ReportWindow {
    */
   restart(renumber: boolean): void {
     this.#sentAtMs = Number.NEGATIVE_INFINITY;
+    this.#reportedAtMs = Number.NEGATIVE_INFINITY;
     if (!renumber) return;
     this.#sentSequence = 0;
     this.#pending = this.#pending.map(({ result }, index) => ({ sequence: index + 1, result }));
@@ -85,15 +98,28 @@ export class ReportWindow {
   }
 
   /**
-   * Returns the batch to send now, or null. New results are sent at once, and unacknowledged
-   * results are resent every 500 ms.
+   * Returns the batch to send now, or null. New results are sent at once, unless they can travel
+   * with the `expected` ones that will soon follow. Unacknowledged results are resent every 500 ms.
    */
-  due(nowMs: MonotonicMs): ReportBatch | null {
+  due(nowMs: MonotonicMs, expected: number): ReportBatch | null {
     if (this.#pending.length === 0 || nowMs - this.#sentAtMs < REPEAT_MS) return null;
+    this.#gathersSinceMs ??= nowMs;
+    if (nowMs - this.#gathersSinceMs < GATHER.ms && this.#mayGather(nowMs, expected)) return null;
+    this.#gathersSinceMs = null;
     this.#sentAtMs = nowMs;
+    this.#reportedAtMs = nowMs;
     const batch = this.#batch();
     this.#sentSequence = batch.at(-1)!.sequence;
     return { sequence: this.#sentSequence, results: batch.map(({ result }) => result) };
+  }
+
+  /** Every report costs a synced write on all nodes. A result that ends the plan never waits. */
+  #mayGather(nowMs: MonotonicMs, expected: number): boolean {
+    if (expected < BUSY.expectedMin || nowMs - this.#reportedAtMs >= BUSY.reportedWithinMs)
+      return false;
+    const unsent = this.#pending.filter(({ sequence }) => sequence > this.#sentSequence);
+    const hasFailure = unsent.some(({ result }) => result.status !== "done" || isFailure(result));
+    return unsent.length < GATHER.results && !hasFailure;
   }
 
   #batch(): readonly Pending[] {

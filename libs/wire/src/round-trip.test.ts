@@ -343,6 +343,7 @@ const result: Arbitrary<OperationResult> = fc.oneof(
 const session = { authority, session: name };
 const executorRequest: Arbitrary<ExecutorRequest> = fc.oneof(
   record({ kind: fc.constant("claim"), authority, dc: name }),
+  record({ kind: fc.constant("claim"), authority, dc: name, loggedDigest: name }),
   record({ kind: fc.constant("execute"), ...session, sequence: fromOne, budgetMs: nat, operation }),
   record({
     kind: fc.constant("cancel"),
@@ -381,6 +382,16 @@ const executorReply: Arbitrary<ExecutorReply> = fc.oneof(
     authority: anyAuthority,
     history: few(result),
     inFlight: few(operation),
+  }),
+  record({
+    kind: fc.constant("claimed"),
+    node: name,
+    bootId: name,
+    session: name,
+    authority: anyAuthority,
+    history: fc.constant([]),
+    inFlight: few(operation),
+    loggedDigest: name,
   }),
   record({ kind: fc.constant("accepted"), sequence: nat }),
   record({
@@ -513,6 +524,15 @@ const command: Arbitrary<Command> = fc.oneof(
     bootId: name,
     session: name,
     history: few(result),
+  }),
+  record({
+    kind: fc.constant("joined"),
+    ...at,
+    node: name,
+    bootId: name,
+    session: name,
+    history: fc.constant([]),
+    isUnchanged: fc.constant(true),
   }),
   record({
     kind: fc.constant("results"),

@@ -18,6 +18,7 @@ import {
   type NodeName,
   MONITOR_FAILURE_LEVEL,
   OUTAGE_EVENTS_LEVEL,
+  SHORT_CLAIM_LEVEL,
   VIEW_VOTES_LEVEL,
   type WallMs,
 } from "@quorate/core";
@@ -135,14 +136,17 @@ export function applyJoined(
       error: { code: "QUORATE_UNSAFE", message: `${node} is not a member with boot id ${bootId}` },
     };
   }
-  replica.unreached.delete(node);
   const rejoined = record.session === session;
+  if (command.isUnchanged === true)
+    return applyUnchanged(replica, node, rejoined && record.hasWholeHistory === true);
+  replica.unreached.delete(node);
   const remembered = command.history.filter((one) => !isForgottenMonitor(replica, node, one));
   const current = withoutCleanedResults(record, remembered, replica.featureLevel);
   replica.nodes.set(node, {
     ...current.record,
     session,
     reportSequence: rejoined ? record.reportSequence : 0,
+    ...(replica.featureLevel >= SHORT_CLAIM_LEVEL && { hasWholeHistory: true }),
   });
   recordClaim(replica, node, { history: command.history, current: current.history, inProgress });
   const failures = takeUnreportedFailures(replica, node, current.history).map((failure) => {
@@ -187,6 +191,16 @@ export function applyJoined(
     ],
     error: null,
   };
+}
+
+function applyUnchanged(replica: Replica, node: NodeName, hasHistory: boolean): Applied {
+  if (!hasHistory) {
+    const message = `the log lacks the history of the executor of ${node}`;
+    return { events: [], error: { code: "QUORATE_UNSAFE", message } };
+  }
+  replica.unreached.delete(node);
+  forgetUndisplaced(replica, node);
+  return { events: [], error: null };
 }
 
 /** Cancels the pending failover of resources that still run on a node that has returned. */

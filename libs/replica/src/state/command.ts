@@ -103,6 +103,8 @@ export type Command =
       readonly history: readonly OperationResult[];
       /** The grants that stay open. Absent if the DC's release has no holder ledger. */
       readonly inProgress?: readonly Grant[];
+      /** The stored history and the ledger stand, and `history` is empty. Needs level 9. */
+      readonly isUnchanged?: true;
     }
   | {
       readonly kind: "results";

@@ -56,6 +56,11 @@ export interface NodeRecord {
   readonly session: SessionId | null;
   /** The sequence number of the last committed report from the executor process `session`. */
   readonly reportSequence: number;
+  /**
+   * Set once the member's whole history was committed at `SHORT_CLAIM_LEVEL`, since its admission.
+   * Older releases have kept less of each result.
+   */
+  readonly hasWholeHistory?: true;
   /** The reason why the node is out of the view. Empty for a member. */
   readonly reason: string;
   /**

@@ -74,6 +74,7 @@ export function joinedToProto(command: Joined): JoinedProto {
     session: text(command.session, inJoined("session")),
     history: command.history.map(operationResultToProto),
     inProgress: grants === undefined ? null : { grants },
+    isUnchanged: command.isUnchanged === true,
   };
 }
 
@@ -87,6 +88,7 @@ export function joinedFromProto(proto: JoinedProto, atMs: WallMs): Joined {
     session: text(proto.session, inJoined("session")),
     history: proto.history.map(operationResultFromProto),
     ...(inProgress === undefined ? {} : { inProgress }),
+    ...(proto.isUnchanged && { isUnchanged: true }),
   };
 }
 

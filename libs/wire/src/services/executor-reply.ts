@@ -66,6 +66,7 @@ function kindToProto(reply: ExecutorReply): Kind {
           authority: authorityToProto(reply.authority),
           history: reply.history.map(operationResultToProto),
           inFlight: reply.inFlight.map(operationToProto),
+          loggedDigest: reply.loggedDigest ?? "",
         },
       };
     case "accepted":
@@ -102,6 +103,7 @@ export function executorReplyFromProto(
         authority: authorityFromProto(known.value.authority, inClaimed("authority")),
         history: known.value.history.map(operationResultFromProto),
         inFlight: known.value.inFlight.map(operationFromProto),
+        ...(known.value.loggedDigest !== "" && { loggedDigest: known.value.loggedDigest }),
       };
     case "accepted":
       return { kind: "accepted", sequence: known.value.sequence };

@@ -50,6 +50,7 @@ function kindToProto(request: ExecutorRequest): Kind {
         value: {
           authority: authorityToProto(request.authority),
           dc: text(request.dc, inClaim("dc")),
+          loggedDigest: request.loggedDigest ?? "",
         },
       };
     case "execute": {
@@ -103,7 +104,9 @@ export function executorRequestFromProto(
   switch (known.$case) {
     case "claim": {
       const authority = commandAuthorityFromProto(known.value.authority, inClaim("authority"));
-      return { kind: "claim", authority, dc: text(known.value.dc, inClaim("dc")) };
+      const dc = text(known.value.dc, inClaim("dc"));
+      const { loggedDigest } = known.value;
+      return { kind: "claim", authority, dc, ...(loggedDigest !== "" && { loggedDigest }) };
     }
     case "execute": {
       const { head, budgetMs, operation } = known.value;

@@ -67,12 +67,14 @@ export interface ExecutorLinkOptions {
   readonly isWithdrawn?: (operation: Operation) => boolean;
   /** The executor process that the log names. It does not count as new. */
   readonly knownSession?: SessionId | null;
+  /** Returns the digest of the history in the log. Default: null, which asks for the history. */
+  readonly loggedDigest?: () => string | null;
 }
 
 export const REQUEST_TIMEOUT_MS = 1_000;
 const RESEND_MS = 300;
 /**
- * Every answer to a claim has the whole history. If claims were repeated faster than a long one
+ * The answer to a claim may have the whole history. If claims were repeated faster than a long one
  * can be sent, all answers would come too late.
  */
 const CLAIM_RESEND = { perResourceMs: 1, maxMs: 1_500 };
@@ -111,6 +113,7 @@ export class ExecutorLink {
 
   readonly #mayBePaused: () => boolean;
   readonly #historySize: () => number;
+  readonly #loggedDigest: () => string | null;
   readonly #isWithdrawn: (operation: Operation) => boolean;
   #repliedAtMs = Number.NEGATIVE_INFINITY;
   /**
@@ -134,12 +137,14 @@ export class ExecutorLink {
     historySize = () => 0,
     isWithdrawn = () => false,
     knownSession = null,
+    loggedDigest = () => null,
   }: ExecutorLinkOptions) {
     this.node = node;
     this.#authority = authority;
     this.#nextToken = nextToken;
     this.#mayBePaused = mayBePaused;
     this.#historySize = historySize;
+    this.#loggedDigest = loggedDigest;
     this.#isWithdrawn = isWithdrawn;
     this.#unstable = { processes: 0, session: knownSession, sinceMs: 0 };
   }
@@ -184,7 +189,7 @@ export class ExecutorLink {
     // the executor accepts commands again once it has accepted the new authority
     this.#closeTokens = [];
     this.#sentAtMs = nowMs;
-    const request = this.#out({ kind: "claim", authority, dc });
+    const request = this.#claimRequest(dc);
     this.#firstToken = request.token;
     return request;
   }
@@ -305,7 +310,7 @@ export class ExecutorLink {
       if (idle < this.#claimResendMs) return [];
       this.#sentAtMs = nowMs;
       // the request is only repeated, so a reply to the earlier copy is still valid
-      return [this.#out({ kind: "claim", authority: this.#authority, dc })];
+      return [this.#claimRequest(dc)];
     }
     if (this.#pending.length > 0 && idle >= RESEND_MS) {
       this.#sentAtMs = nowMs;
@@ -458,6 +463,12 @@ export class ExecutorLink {
     this.#wentBack = { to: expected, atMs: nowMs };
     this.#sentAtMs = nowMs;
     return this.#commandsFrom(expected, nowMs);
+  }
+
+  #claimRequest(dc: NodeName): OutgoingRequest {
+    const loggedDigest = this.#loggedDigest();
+    const claim = { kind: "claim", authority: this.#authority, dc } as const;
+    return this.#out(loggedDigest === null ? claim : { ...claim, loggedDigest });
   }
 
   #command({ sequence, body }: Pending): OutgoingRequest {

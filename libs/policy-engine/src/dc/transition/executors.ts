@@ -45,6 +45,7 @@ import {
   monitorsAfterCleanup,
   monitorsAtClaim,
 } from "./leftover-monitors.ts";
+import { loggedDigest } from "./logged-history.ts";
 import type { TransitionController } from "./transition-controller.ts";
 import { withoutStaleAbsences } from "./unverified-states.ts";
 
@@ -180,9 +181,7 @@ export class Executors {
       allHolders(ledger).flatMap((one) => (mayLackDisk(one) ? one.node : [])),
     );
     for (const node of this.#joined) {
-      if (ledger.covered.has(node) && !lacking.has(node)) continue;
-      this.#outdated.add(node);
-      this.#needsView = true;
+      if (!ledger.covered.has(node) || lacking.has(node)) this.#readHistory(node);
     }
   }
 
@@ -308,6 +307,7 @@ export class Executors {
       nextToken: ports.nextToken,
       mayBePaused,
       historySize,
+      loggedDigest: () => this.#loggedDigest(node),
       isWithdrawn: (operation) =>
         ["start", "promote"].includes(operation.task) &&
         needsGrant(operation) &&
@@ -315,6 +315,16 @@ export class Executors {
           activeOn(replica, operation.resource).some((one) => isLost(replica, one))),
       knownSession: replica.nodes.get(node)?.session ?? null,
     });
+  }
+
+  #loggedDigest(node: NodeName): string | null {
+    return this.#outdated.has(node) ? null : loggedDigest(this.#options.replica, node);
+  }
+
+  /** Claims the executor again, under a new view, and then commits its whole history. */
+  #readHistory(node: NodeName): void {
+    this.#outdated.add(node);
+    this.#needsView = true;
   }
 
   /** A hung agent delays a `close`. If the leave is withdrawn meanwhile, every plan would fail. */
@@ -404,16 +414,23 @@ export class Executors {
     // The fence device may still power off the rebooted node, so start nothing on the node until
     // the fencing ends
     if (ports.transitions.isFencing(node)) return link.reclaimLater(time.nowMs);
-    ports.transitions.onFound(node, reply.inFlight, time);
-    this.#outdated.delete(node);
-    this.#joined.delete(node);
-    this.#joining.add(node);
-    const history = withoutStaleAbsences(this.#forLog(node, reply.history), replica, node);
     const inProgress = [...reply.inFlight, ...link.unaccepted]
       .filter(needsGrant)
       .map((operation) => grantFor(node, operation));
+    this.#joined.delete(node);
+    const isUnchanged = reply.loggedDigest !== undefined;
+    // The log may have changed since the claim was sent
+    if (isUnchanged && (inProgress.length > 0 || reply.loggedDigest !== this.#loggedDigest(node)))
+      return this.#readHistory(node);
+    ports.transitions.onFound(node, reply.inFlight, time);
+    this.#outdated.delete(node);
+    this.#joining.add(node);
+    const history = withoutStaleAbsences(this.#forLog(node, reply.history), replica, node);
     const command = { atMs: time.wallMs, node, bootId, session, history, inProgress };
-    ports.emit({ kind: "propose", command: { kind: "joined", ...command } });
+    ports.emit({
+      kind: "propose",
+      command: { kind: "joined", ...command, ...(isUnchanged && { isUnchanged }) },
+    });
     this.#cancel(link, monitorsAtClaim(replica, node, reply.history), time);
   }
 
