@@ -42,7 +42,11 @@ import type { FencingOptions } from "./world/fence-devices.ts";
 import { ISOLATIONS, drawStorageFault } from "./world/isolation-kinds.ts";
 import { PRODUCTION_TIMING, QUICK_TIMING } from "./world/timing.ts";
 import { QUICK_WATCHDOG, type WatchdogModel, drawWatchdog } from "./world/watchdog-model.ts";
-import { injectDaemonFaults, injectToleratedFaults } from "./faults/daemon-faults.ts";
+import {
+  injectDaemonFaults,
+  injectToleratedFaults,
+  killGatheringExecutors,
+} from "./faults/daemon-faults.ts";
 
 export interface ScenarioResult {
   readonly seed: number;
@@ -116,7 +120,7 @@ export interface ScenarioOptions {
   /** The number of nodes, unless `twoNodes` is set. Default: 3 or 5. */
   readonly nodes?: number;
   /**
-   * Uses the timeouts of a real installation. This and the next five are drawn by default in the
+   * Uses the timeouts of a real installation. This and the next six are drawn by default in the
    * runs whose profile is chosen at random, and are off in the others.
    */
   readonly production?: boolean;
@@ -126,6 +130,11 @@ export interface ScenarioOptions {
   readonly kernelCrashes?: boolean;
   /** Makes the power switches slow BMCs while the faults last. */
   readonly slowBmcs?: boolean;
+  /**
+   * Runs many groups in place of a drawn site, and kills executors while they gather results. Not
+   * with a lasting fault or rolling reboots.
+   */
+  readonly crowded?: boolean;
   /** Adds rolling reboots to a run that has background tasks and no lasting fault. */
   readonly rollingRuns?: boolean;
   /** Replaces the rolling reboots by drills, or by stops and starts of the cluster. Default: no. */
@@ -144,7 +153,10 @@ const PERCENT = {
   kernelCrashes: 30,
   rollingRuns: 40,
   slowBmcs: 25,
+  crowded: 15,
 };
+/** Enough that each node gets more operations at once than its built-in limit. */
+const CROWDED_GROUPS_PER_NODE = 7;
 /** The values that `quorate init` sets on hardware, on virtual machines and in a cloud. */
 const PRODUCTION_TOLERANCES_MS = [3_000, 3_000, 3_000, 10_000, 10_000, 30_000];
 const PRODUCTION_WATCHDOG_TIMEOUT_MS = 5_000;
@@ -162,6 +174,7 @@ export const NO_EXTRAS: Extras = {
   kernelCrashes: false,
   rollingRuns: false,
   slowBmcs: false,
+  crowded: false,
 };
 
 export function runScenario(options: ScenarioOptions): ScenarioResult {
@@ -260,10 +273,11 @@ function play({
   const isolation = isolates ? ISOLATIONS[seed % ISOLATIONS.length]! : null;
   const isCalm = profile === "daemons" && draw < 3;
   const hasRandomFaults = !isDirected && !isCalm && profile !== "recovery";
-  const { production, randomOptions, lastingFault, kernelCrashes, rollingRuns, slowBmcs } = {
-    ...drawExtras(seed, { isAllowed: wanted === null && hasRandomFaults, profile }),
-    ...(hasRandomFaults ? extras : {}),
-  };
+  const { production, randomOptions, lastingFault, kernelCrashes, rollingRuns, slowBmcs, crowded } =
+    {
+      ...drawExtras(seed, { isAllowed: wanted === null && hasRandomFaults, profile }),
+      ...(hasRandomFaults ? extras : {}),
+    };
   // Direct alarms are among the background tasks
   const needsTasks = profile === "daemons" || lastingFault !== null || isolates;
   const backgroundTasks = tasksWanted ?? (needsTasks || (wanted === null && draw < 2));
@@ -272,10 +286,12 @@ function play({
   const productionTimeoutMs = production ? PRODUCTION_WATCHDOG_TIMEOUT_MS : undefined;
   const isRolling = lastingFault === null && rollingRuns && backgroundTasks;
   const onlyResources = lastingFault !== null || administratorPrng(seed, profile) !== null;
-  const chosen = hasRandomFaults && !isRolling ? siteWanted : null;
+  const mayLackSite = siteWanted === null || typeof siteWanted === "string";
+  const isCrowded = crowded && mayLackSite && !isRolling && lastingFault === null;
+  const chosen = hasRandomFaults && !isRolling && !isCrowded ? siteWanted : null;
   const site =
     typeof chosen === "string" ? drawSite(seed, { kind: "faults", nodes, onlyResources }) : chosen;
-  const groups = 1 + shape.below(3);
+  const groups = 1 + shape.below(3) + (isCrowded ? CROWDED_GROUPS_PER_NODE * nodes : 0);
   const edits = [
     ...(profile === "races" && seed % 2 === 0 ? [withLongFenceTimeout] : []),
     ...(unfencing ? [withUnfencing] : []),
@@ -328,6 +344,7 @@ function play({
   const outcome = outcomeOf(world, () => {
     for (const node of world.nodes.values())
       world.queue.after(shape.below(1_500), () => node.powerOn());
+    if (isCrowded) killGatheringExecutors(world, new Prng(seed ^ 0x6a7_4e2), FAULTS_MS);
     world.run(4_000 + shape.below(4_000));
     if (idleMode) awaitIdleMode(world);
     if (profile === "recovery") {
@@ -390,6 +407,7 @@ function drawExtras(
     rollingRuns: has(PERCENT.rollingRuns) && !needsAdministrator(profile),
     // New draws come last, so that known seeds keep the others
     slowBmcs: has(PERCENT.slowBmcs),
+    crowded: has(PERCENT.crowded),
   };
 }
 

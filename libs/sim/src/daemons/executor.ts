@@ -27,6 +27,8 @@ export interface ExecutorParts extends Pick<
 
 export interface SimExecutor {
   readonly loop: ExecutorLoop;
+  /** True while results wait for others, to be reported together. */
+  isGathering(): boolean;
   /** Kills the process. */
   end(): void;
 }
@@ -93,6 +95,7 @@ export function startExecutor({
   loop.start();
   return {
     loop,
+    isGathering: () => core.isGathering,
     end() {
       loop.abandon();
       writer.end();

@@ -41,6 +41,7 @@ const CALM_RUN_MS = 25_000;
  */
 const DEVICE_CHECKS_MS = 30_000;
 const PROBLEM_MS = 12_000;
+const GATHERING = { pollMs: 20, killedOneOf: 6, killsMax: 3 };
 
 /** Injects faults of random length at random times, in addition to the run's other faults. */
 export function injectDaemonFaults(
@@ -57,6 +58,24 @@ export function injectDaemonFaults(
   if (prng.below(3) === 0) queue.after(prng.below(lastsMs / 2), () => raiseProblem(world, prng));
   if (prng.below(3) === 0)
     queue.after(prng.below(lastsMs), () => new Operator(world, prng).setInvalidTolerance());
+}
+
+/** Kills some executors at a moment when they hold results that they have never sent. */
+export function killGatheringExecutors(world: World, prng: Prng, lastsMs: number): void {
+  const { queue } = world;
+  const endMs = queue.nowMs + lastsMs;
+  let killsLeft = 1 + prng.below(GATHERING.killsMax);
+  const poll = (): void => {
+    const node = [...world.nodes.values()].find(({ services }) => services.executor?.isGathering());
+    if (node !== undefined && prng.below(GATHERING.killedOneOf) === 0) {
+      world.note(`the executor of ${node.name} is gathering results`);
+      const downMs = 100 + prng.below(TOLERATED_MS);
+      inject(world, { node, daemon: "executor", kind: "is killed", lastsMs: downMs });
+      killsLeft -= 1;
+    }
+    if (killsLeft > 0 && queue.nowMs < endMs) queue.after(GATHERING.pollMs, poll);
+  };
+  poll();
 }
 
 /**
