@@ -133,6 +133,8 @@ describe.runIf(HAS_MACHINES)("the jobs of a unit", { timeout: LIMIT_MS }, () => 
     await cluster.move(cluster.there);
     const joins = () => cluster.events.find({ type: "node.joined", node: "node1", after });
     await expect.poll(joins, WAIT).not.toEqual([]);
+    // The machine is on already, but the test must attach to its new boot
+    await cluster.here.powerOn();
     await expectNoHarm();
   });
 

@@ -14,7 +14,7 @@ import { resourceHistory } from "./status-section.ts";
 
 /**
  * The maximum number of cleaned-up resources to remember per node; the oldest entries are dropped.
- * The entry of a deleted resource stays until a DC next reads the executor's history.
+ * The entry of a deleted resource stays until a DC next reads the executor's whole history.
  */
 const MARKS_MAX = 4_096;
 
