@@ -91,6 +91,7 @@ export { RosterPublisher } from "./member-list-publisher.ts";
 export { ExpectedPauses } from "./node-state/expected-pause.ts";
 export { LEAVE_REQUEST, SYSTEM_SHUTDOWN, isAskedToLeave } from "./node-state/leave-request.ts";
 export { GRAPH_PASSES } from "./dc/transition/graph-passes.ts";
+export { isInterruptedFencing } from "./fence-state/interrupted-fencing.ts";
 export { fenceRequest, stoppedFenceRequest, whyNotFenced } from "./fence-state/manual-fencing.ts";
 export { privateName, withoutPrivateAttributes } from "./node-state/private-attributes.ts";
 export { FenceOperation } from "./dc/fencing/fence-operation.ts";

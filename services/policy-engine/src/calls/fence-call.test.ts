@@ -4,7 +4,7 @@ import { type Command, type Replica, applyCommand, createReplica } from "@quorat
 import { EventSubscriptions, type PolicyLoop } from "@quorate/policy-engine";
 import { silentLogger, systemClock } from "@quorate/runtime";
 import { fenceActionFromProto, fenceActionToProto, fenceOutcomeFromProto } from "@quorate/wire";
-import { expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { fenceCall } from "./fence-call.ts";
 import { type Requests, createRequests } from "./submit-to-log.ts";
 
@@ -98,7 +98,7 @@ class Bench {
     this.apply({ kind: "fenceStarted", atMs: 1, fenceId, ...about, reason: "b is unclean" });
   }
 
-  end(fenceId: string, more: { isIsolated?: true } = {}): void {
+  end(fenceId: string, more: Partial<Extract<Command, { kind: "fenceEnded" }>> = {}): void {
     this.apply({
       kind: "fenceEnded",
       atMs: 2,
@@ -273,4 +273,69 @@ test("an isolation is not reported as a reboot", async () => {
     "isolation of b, confirmed by pdu (b is unclean). It may still be running: " +
       "reboot it to let it rejoin",
   );
+});
+
+describe("a fencing that a change of the DC interrupts", () => {
+  /** Released DCs write this text too. */
+  const detail = "the DC changed before the result arrived";
+  const CLOSED = { outcome: "unknown", device: null, detail } as const;
+
+  /** Runs `next` while the call waits, and returns the call's answer. */
+  async function answerAfter(next: (bench: Bench) => void): ReturnType<Bench["fence"]> {
+    const bench = new Bench();
+    const asked = bench.fence("b", "reboot");
+    await new Promise((resolve) => setImmediate(resolve));
+    bench.begin("f1", "reboot");
+    bench.end("f1", CLOSED);
+    await new Promise((resolve) => setImmediate(resolve));
+    next(bench);
+    return asked;
+  }
+
+  test.each(["succeeded", "failed", "unknown"] as const)(
+    "has the last DC's result: %s",
+    async (outcome) => {
+      const answer = await answerAfter((bench) => {
+        bench.begin("f2", "reboot");
+        bench.end("f2", CLOSED);
+        bench.begin("f3", "reboot");
+        bench.end("f3", { outcome, detail: "said by pdu" });
+      });
+      expect(answer).toMatchObject({ outcome, detail: expect.stringContaining("by pdu") });
+    },
+  );
+
+  test("stays unknown if the node rejoins, even if its next boot is fenced", async () => {
+    const answer = await answerAfter((bench) => {
+      bench.rejoin("b2");
+      bench.done("f2", "reboot", "b2");
+    });
+    expect(answer).toMatchObject({
+      outcome: "unknown",
+      detail: `${detail}; b has since rebooted and rejoined`,
+    });
+  });
+
+  test("waits for an attempt that is in progress when the node rejoins", async () => {
+    const answer = await answerAfter((bench) => {
+      bench.begin("f2", "reboot");
+      bench.rejoin("b2");
+      bench.end("f2");
+    });
+    expect(answer.outcome).toBe("succeeded");
+  });
+
+  test("stays unknown if only an administrator confirms it", async () => {
+    const answer = await answerAfter((bench) => {
+      bench.apply({ kind: "fenceConfirmed", atMs: 3, requestId: "r", target: "b", by: "root" });
+    });
+    expect(answer.outcome).toBe("unknown");
+  });
+
+  test("stays unknown if the new DC has no result in time", async () => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const answer = await answerAfter(() => void vi.runAllTimers());
+    expect(answer).toMatchObject({ outcome: "unknown", detail });
+  });
 });

@@ -7,10 +7,11 @@ import {
   type EventSubscriptions,
   fenceRequest,
   fencingBudgets,
+  isInterruptedFencing,
   stoppedFenceRequest,
   whyNotFenced,
 } from "@quorate/policy-engine";
-import type { FenceOrder, FenceRecord } from "@quorate/replica";
+import type { FenceOrder, FenceRecord, Replica } from "@quorate/replica";
 import { type LogIndex, type NodeName, QuorateError } from "@quorate/core";
 import { type Clock, type Logger, deferred } from "@quorate/runtime";
 import {
@@ -66,7 +67,13 @@ export function fenceCall(
     const known = ended();
     // The node was fenced while this request was in flight
     if (known === undefined && isDone()) return fencedBefore(node);
-    return answerOf(known ?? (await nextFencing(parts, node, ended)));
+    const first = known ?? (await nextFencing(parts, node, ended));
+    if (!isInterruptedFencing(first)) return answerOf(first);
+    // This is the usual course if the target is the DC, which cannot record its own end
+    const repeated = await awaitRecord(parts, waitMsFor(engine.replica, node), () =>
+      resultAfter(engine.replica, first),
+    );
+    return answerOf(repeated ?? first);
   };
 }
 
@@ -118,27 +125,63 @@ function endedAfter(
     );
 }
 
+/**
+ * Returns a later DC's result for the same boot, or undefined while one is to be expected. If none
+ * will come, the outcome stays unknown: a reboot does not show that a device has fenced the node.
+ */
+function resultAfter(replica: Replica, interrupted: FenceRecord): FenceRecord | undefined {
+  const { target, bootId, detail, endedIndex: since = 0 } = interrupted;
+  const attempts = replica.fences.filter(
+    (one) => one.target === target && one.bootId === bootId && one.action !== "on",
+  );
+  const result = attempts.find(
+    (one) => (one.endedIndex ?? 0) > since && !isInterruptedFencing(one),
+  );
+  if (result !== undefined || attempts.some(({ outcome }) => outcome === "pending")) return result;
+  const node = replica.nodes.get(target);
+  const hasRejoined = node !== undefined && node.bootId !== bootId;
+  const why = hasRejoined
+    ? `${target} has since rebooted and rejoined`
+    : whyNotFenced(replica, target);
+  return why === null ? undefined : { ...interrupted, detail: `${detail}; ${why}` };
+}
+
 async function nextFencing(
-  { engine, subscriptions }: FenceCallParts,
+  parts: FenceCallParts,
   node: NodeName,
   ended: () => FenceRecord | undefined,
 ): Promise<FenceRecord> {
-  const why = whyNotFenced(engine.replica, node); // the node may have gone down in the meantime
+  const { replica } = parts.engine;
+  const why = whyNotFenced(replica, node); // the node may have gone down in the meantime
   if (why !== null) throw new QuorateError("QUORATE_UNSAFE", `fencing was not started: ${why}`);
-  const [budget] = fencingBudgets(engine.replica.cib, [node]).nodes ?? [];
-  const waitMs = Math.max(WAIT_MS, (budget?.maxMs ?? 0) + SLACK_MS);
-  const { promise, resolve, reject } = deferred<FenceRecord>();
-  const stop = subscriptions.follow(() => {
-    const record = ended();
-    if (record !== undefined) resolve(record);
-  });
-  const late = new QuorateError(
+  const waitMs = waitMsFor(replica, node);
+  const record = await awaitRecord(parts, waitMs, ended);
+  if (record !== undefined) return record;
+  throw new QuorateError(
     "QUORATE_TIMEOUT",
     `the fencing of ${node} is still in progress after ${waitMs} ms. See \`quorate fence history\``,
   );
-  const timer = new Timer(() => reject(late), waitMs);
+}
+
+function waitMsFor({ cib }: Replica, node: NodeName): number {
+  const [budget] = fencingBudgets(cib, [node]).nodes ?? [];
+  return Math.max(WAIT_MS, (budget?.maxMs ?? 0) + SLACK_MS);
+}
+
+/** Calls `find` now, after each event, and for the last time after `waitMs`. */
+async function awaitRecord(
+  { subscriptions }: FenceCallParts,
+  waitMs: number,
+  find: () => FenceRecord | undefined,
+): Promise<FenceRecord | undefined> {
+  const { promise, resolve } = deferred<FenceRecord | undefined>();
+  const stop = subscriptions.follow(() => {
+    const record = find();
+    if (record !== undefined) resolve(record);
+  });
+  const timer = new Timer(() => resolve(find()), waitMs);
   try {
-    return await promise;
+    return find() ?? (await promise);
   } finally {
     timer.cancel();
     stop();

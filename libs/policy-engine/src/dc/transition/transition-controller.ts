@@ -25,6 +25,7 @@ import type { CommandBody } from "./executor-link.ts";
 import { DcFencing, type FenceCompletion } from "../fencing/dc-fencing.ts";
 import type { DcFencingContext, LocalDistrust } from "../fencing/fence-operation.ts";
 import type { UpgradeCheck } from "../fencing/gateway-selection.ts";
+import { DC_CHANGED } from "../../fence-state/interrupted-fencing.ts";
 import { FenceDelays } from "../fencing/fence-delays.ts";
 import { schedulerInput } from "../../snapshot/scheduler-input.ts";
 import { mayBeInMaintenance } from "../../node-state/maintenance.ts";
@@ -543,7 +544,7 @@ export class TransitionController {
    */
   closeOpenFences({ wallMs }: Time): void {
     const { replica, ports } = this.#options;
-    const detail = "the DC changed before the result arrived";
+    const detail = DC_CHANGED;
     for (const fencing of replica.fences) {
       const { fenceId, outcome } = fencing;
       if (outcome !== "pending") continue;
