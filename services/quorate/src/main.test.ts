@@ -1,5 +1,5 @@
 /** Tests behavior that is visible only when the CLI runs as a process. */
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -35,4 +35,17 @@ test("exits silently with 0 if the reader closes the pipe", () => {
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
+});
+
+test.each([
+  ["help resource", 0],
+  ["resource help move", 0],
+  ["resource", 64],
+])("`quorate %s` shows the help and exits with %i", { timeout: 120_000 }, (line, exit) => {
+  const program = ["--conditions=@quorate/source", join(import.meta.dirname, "main.ts")];
+  const { status, stdout, stderr } = spawnSync(process.execPath, [...program, ...line.split(" ")], {
+    encoding: "utf8",
+  });
+  expect(stdout + stderr).toContain("Usage: quorate resource");
+  expect(status).toBe(exit);
 });

@@ -45,9 +45,12 @@ const OPTIONS = [
 ];
 for (const option of OPTIONS) setFlagsFromString(option);
 
+// A command that never finishes has failed. The code is not set in advance, because commander would
+// take it for the result of its `help` command
+process.once("exit", () => void (process.exitCode ??= EXIT.error));
+
 // Do not use top-level await. In the bundle, lazily loaded commands import from this module, so
 // they could not load while this module is waiting for them
-process.exitCode = EXIT.error; // replaced when the command finishes
 void run(process.argv.slice(2));
 
 async function run(args: readonly string[]): Promise<void> {

@@ -40,7 +40,7 @@ export function addAgentCommands(program: Command, cli: Cli): void {
   addQueryAction(cli, list, listAgents);
   const describe = agent
     .command("describe <agent>")
-    .description("show the parameters and operations of an agent, such as ocf:heartbeat:IPaddr2");
+    .description("show the parameters and operations of an agent, such as ocf:quorate:IPaddr2");
   addQueryAction(cli, describe, describeAgent);
 }
 

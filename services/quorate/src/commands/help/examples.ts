@@ -56,8 +56,8 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "resource create": {
     lines: [
       "vip IPaddr2 ip=10.0.0.10 cidr_netmask=24 --group site",
-      "web nginx op monitor interval=20s --group site",
-      "ping ocf:pacemaker:ping host_list=10.0.0.1 clone",
+      "web systemd:nginx op monitor interval=20s --group site",
+      "proxy systemd:haproxy clone",
     ],
     pacemaker: "pcs resource create",
   },

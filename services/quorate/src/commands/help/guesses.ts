@@ -12,6 +12,16 @@ export const GUESSES: Readonly<Record<string, readonly string[]>> = {
   stonith: ["fence"],
   alert: ["notify"],
   undo: ["cib revert"],
+  version: ["--version"],
+  "cluster status": ["status"],
+  "cluster health": ["health"],
+  "cluster setup": ["init"],
+  "fence add": ["fence create"],
+  "fence delete": ["resource delete"],
+  "fence remove": ["resource delete"],
+  "fence update": ["resource update"],
+  "fence status": ["fence list"],
+  "fence test": ["fence rehearse"],
   "resource start": ["resource enable"],
   "resource stop": ["resource disable"],
   "resource add": ["resource create"],
@@ -41,14 +51,23 @@ const SUGGESTIONS_MAX = 3;
  * the word has a known meaning. Returns other errors unchanged.
  */
 export function withSuggestion(error: string, program: Command): string {
-  const [line, word] = /^error: unknown command '(.*)'/.exec(error) ?? [];
+  const command = deepestCommand(program);
+  // `fence` reads an unknown command as the name of a node
+  const word = error.startsWith("error: too many arguments for 'fence'")
+    ? command.args[0]
+    : /^error: unknown command '(.*)'/.exec(error)?.[1];
   if (word === undefined) return error;
-  const typed = `${pathOf(deepestCommand(program))} ${word}`.trimStart();
+  const suggestion = suggestionFor(`${pathOf(command)} ${word}`.trimStart());
+  return suggestion === null ? error : `error: unknown command '${word}'\n${suggestion}\n`;
+}
+
+/** Returns a line that names the commands which `typed` may mean, or null if none is known. */
+export function suggestionFor(typed: string): string | null {
   const meant = Object.hasOwn(GUESSES, typed)
     ? (GUESSES[typed] ?? [])
     : Object.keys(EXAMPLES).filter((path) => path.endsWith(` ${typed}`));
-  if (meant.length === 0 || meant.length > SUGGESTIONS_MAX) return error;
-  return `${line}\n(Did you mean ${meant.map((path) => `\`quorate ${path}\``).join(" or ")}?)\n`;
+  if (meant.length === 0 || meant.length > SUGGESTIONS_MAX) return null;
+  return `(Did you mean ${meant.map((path) => `\`quorate ${path}\``).join(" or ")}?)`;
 }
 
 /** Returns the last command that the parser has reached. */

@@ -1,6 +1,7 @@
 /** Tests the help's layout, its examples, and that released command lines still parse. */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import type { QuorateClient } from "@quorate/client";
+import { QuorateError } from "@quorate/core";
 import type { Command } from "commander";
 import { describe, expect, test } from "vitest";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
@@ -75,7 +76,9 @@ describe("help", () => {
       ...Object.values(EXAMPLES).flatMap(({ seeAlso = {} }) => Object.keys(seeAlso)),
       ...Object.values(GUESSES).flat(),
     ];
-    expect(named.filter((path) => ![...paths, "configure show"].includes(path))).toEqual([]);
+    expect(
+      named.filter((path) => ![...paths, "configure show", "--version"].includes(path)),
+    ).toEqual([]);
     expect(Object.keys(GUESSES).filter((path) => paths.includes(path))).toEqual([]);
   });
 
@@ -91,6 +94,27 @@ describe("help", () => {
     },
   );
 
+  test("the examples create resources only with agents that the package has", () => {
+    const agents = EXAMPLES["resource create"]!.lines.map((line) => line.split(" ")[1]!);
+    const shipped = new URL("../../../../../deploy/ocf/quorate/", import.meta.url);
+    const isShipped = (agent: string): boolean =>
+      agent.startsWith("systemd:") || existsSync(new URL(`./${agent}`, shipped));
+    expect(agents.filter((agent) => !isShipped(agent))).toEqual([]);
+  });
+
+  test("`fence delete` names the command, if no node has that name", async () => {
+    const client = {
+      cibQuery: async () => ({ xml: EMPTY_CIB }),
+      fenceNode: () => Promise.reject(new QuorateError("QUORATE_NOT_FOUND", "no node delete")),
+      close() {},
+    } as unknown as QuorateClient;
+    let out = "";
+    const writeError = (text: string): void => void (out += text);
+    const environment = fakeCliEnvironment({ connect: async () => client, writeError });
+    expect(await runCli(["fence", "delete"], environment, "1")).toBe(105);
+    expect(out).toContain("(Did you mean `quorate resource delete`?)");
+  });
+
   test("an unlisted spelling shows the examples of the preferred one", async () => {
     expect((await run("group add --help")).out).toContain("quorate resource group add site");
   });
@@ -103,6 +127,10 @@ describe("help", () => {
     ["resource stop web", "`quorate resource disable`?"],
     ["stop web", "`quorate resource disable` or `quorate node stop`?"],
     ["standby node1", "`quorate node standby`?"],
+    ["version", "`quorate --version`?"],
+    ["cluster status", "`quorate status`?"],
+    ["fence delete pdu", "`quorate resource delete`?"],
+    ["fence update pdu ip=10.0.0.1", "`quorate resource update`?"],
     ["stauts", "status?"],
   ])("the guess `%s` names the command", async (line, meant) => {
     expect(await run(line)).toEqual({

@@ -8,12 +8,13 @@ import {
   addChangeAction,
   addQueryAction,
 } from "@quorate/cli";
-import { DEVICE_NOT_TESTED } from "@quorate/core";
+import { DEVICE_NOT_TESTED, isQuorateError } from "@quorate/core";
 import { localTimeText, visibleLine } from "@quorate/terminal";
 import { renderFenceRecords } from "@quorate/status-view";
 import type { FenceAction } from "@quorate/wire";
 import type { Command } from "commander";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
+import { suggestionFor } from "../help/guesses.ts";
 import { addFenceCreateCommand } from "../resources/resource-create.ts";
 import { listFenceDevices } from "./fence-list.ts";
 import { showFencePlan } from "./fence-plan.ts";
@@ -117,7 +118,14 @@ async function fenceNode(
     throw new CommandFailure(EXIT.usage, "--off and --reboot are mutually exclusive");
   const action = off ? "off" : "reboot";
   const request = { node, action, by: cli.environment.user } as const;
-  const { outcome, detail, action: done } = await (await cli.client()).fenceNode(request);
+  const client = await cli.client();
+  const {
+    outcome,
+    detail,
+    action: done,
+  } = await client.fenceNode(request).catch((error: unknown) => {
+    throw withCommandGuess(error, node);
+  });
   const addition = detail === "" ? "" : `: ${visibleLine(detail)}`;
   switch (outcome) {
     case "succeeded":
@@ -143,6 +151,14 @@ async function fenceNode(
           `device confirms it; \`quorate fence history ${node}\` shows what was tried.`,
       );
   }
+}
+
+/** A name that no node has may be a guess at a command, as in `quorate fence delete`. */
+function withCommandGuess(error: unknown, name: string): unknown {
+  const suggestion = suggestionFor(`fence ${name}`);
+  if (suggestion === null || !isQuorateError(error) || error.code !== "QUORATE_NOT_FOUND")
+    return error;
+  return new CommandFailure(EXIT.notFound, `no command or node is called ${name}\n${suggestion}`);
 }
 
 /**
