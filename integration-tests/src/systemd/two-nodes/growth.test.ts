@@ -15,7 +15,7 @@ describe.runIf(HAS_MACHINES)("a third node", { timeout: LIMIT_MS }, () => {
     const trial = await beginTrial(cluster);
     const token = await cluster.machine("node1").must("quorate token");
     const [join] = /quorate join \S+ --token \S+/.exec(token)!;
-    expect(await cluster.machine("node3").must(join)).not.toMatch(/Two-node mode|NO FAILOVER/);
+    expect(await cluster.machine("node3").must(join)).not.toMatch(/Two-node mode|third node/);
     await trial.recover();
 
     for (const node of cluster.machines.keys()) {

@@ -32,6 +32,8 @@ const client = {
     calls.push(answer.twoNodes?.phase ?? "none");
     return answer;
   },
+  changeNode: async () => {},
+  getDocument: async () => null,
   setAttribute: async () => void calls.push("request"),
   cibQuery: async () => ({ xml: CIB, version: VERSION, dc: "node1", haveQuorum: true }),
   cibApply: async () => ({ version: VERSION }),
@@ -190,10 +192,24 @@ test("budget shows the race delay and the gaps", async () => {
   expect(out).toContain("*** NO FAILOVER: no device fences node2. Add one");
 });
 
-test("join announces the mode only if it is on, and lists the gaps", () => {
-  const adviceIn = (phase: string): readonly string[] =>
-    twoNodesAdvice(statusIn(phase, { gaps: [GAP] }).twoNodes!);
-  const gap = "NO FAILOVER: no device fences node2. Add one";
-  expect(adviceIn("joining")).toEqual([expect.stringMatching(/^Two-node mode is on/), gap]);
-  expect(adviceIn("off")).toEqual([gap]);
+test("the second join offers a third node first, and then lists what two nodes lack", () => {
+  const adviceIn = (phase: string, gaps = [GAP]): readonly string[] =>
+    twoNodesAdvice(statusIn(phase, { gaps }).twoNodes!);
+  const mode = expect.stringMatching(/^Two-node mode is on/);
+  const rest = [
+    "Next, join a third node. To fail over with only two, fix this first:",
+    "- no device fences node2. Add one",
+  ];
+  expect(adviceIn("joining")).toEqual([mode, ...rest]);
+  expect(adviceIn("off")).toEqual(rest);
+  expect(adviceIn("joining", [])).toEqual([mode]);
+});
+
+test.each([
+  { phase: "ready", gaps: [], want: /Two nodes are left.\sTwo-node mode is on.*two-node=false/s },
+  { phase: "off", gaps: [GAP], want: /Two nodes are left.\sNO FAILOVER: no device/ },
+])("node remove says how the last two nodes fail over: $phase", async ({ phase, gaps, want }) => {
+  answers = [statusIn(phase, { gaps })];
+  expect(await run("node remove node3")).toBe(0);
+  expect(out).toMatch(want);
 });

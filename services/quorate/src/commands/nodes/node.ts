@@ -7,12 +7,14 @@ import {
   addQueryAction,
   writeWarnings,
 } from "@quorate/cli";
+import { isQuorateError } from "@quorate/core";
 import { plural, textOfLines } from "@quorate/terminal";
 import type { NodeStatus } from "@quorate/wire";
 import { type Command, Option } from "commander";
 import { nodeIntent } from "@quorate/operations";
 import type { Finding } from "@quorate/health";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
+import { twoNodesLeftAdvice } from "../bootstrap/two-nodes-advice.ts";
 import { addExpectPauseCommand } from "./expect-pause.ts";
 import { removeFromNetwork } from "./remove-from-network.ts";
 import { addLeaveCommands } from "./node-leave.ts";
@@ -105,7 +107,10 @@ function addMemberCommands(node: Command, cli: Cli): void {
       await client.changeNode({ change, node: name, by });
       const hasNetwork = change === "remove" && (await removeFromNetwork(client, name, by));
       on.printText(hasNetwork ? `${name} was removed from the cluster` : done(name));
-      if (change === "remove") on.printText(rotationAdvice(name));
+      if (change === "remove") {
+        on.printText(rotationAdvice(name));
+        await reportTwoNodes(on);
+      }
       return EXIT.ok;
     });
   };
@@ -127,6 +132,19 @@ function addMemberCommands(node: Command, cli: Cli): void {
     "readmit a node whose store is new or was lost",
     (name) => `${name} is fetching the cluster's data, and will vote once it has caught up`,
   );
+}
+
+/** The removal is committed, so a status that cannot be read does not fail the command. */
+async function reportTwoNodes(cli: Cli): Promise<void> {
+  try {
+    const { twoNodes } = await (await cli.client()).status();
+    if (twoNodes === undefined) return;
+    cli.note({ twoNodes });
+    for (const text of twoNodesLeftAdvice(twoNodes)) cli.printText(text);
+  } catch (error) {
+    if (!isQuorateError(error)) throw error;
+    writeWarnings(cli, [`cannot check the other nodes: ${error.message}. See \`quorate status\``]);
+  }
 }
 
 function rotationAdvice(name: string): string {
