@@ -143,7 +143,7 @@ notifier:
       to: [ hpc-admins@example.org ]
     - name: tickets
       kind: webhook             # CloudEvents 1.0 JSON by POST; any 2xx counts as delivered
-      match: [ "*" ]
+      match: [ "*" ]            # for a chat: [ "node.lost", "group.*", "*.failed", "cluster.problem*" ]
       url: https://tickets.example.org/hooks/quorate
       secretFile: /etc/quorate/keys/tickets.secret   # signs the calls (Standard Webhooks): any text, or whsec_ and base64; null: not signed
       # form: slack             # or teams, mattermost, pagerduty, alertmanager, otlp, /path/of/own.json

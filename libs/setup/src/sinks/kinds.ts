@@ -2,6 +2,7 @@
  * Registry of the sink kinds. To add a kind, create a file in this directory and list the kind
  * here.
  */
+import { similarName } from "@quorate/cib";
 import { z } from "zod";
 import type { SinkFile, SinkFlaw, SinkKind } from "./common.ts";
 import { type EmailSinkConfig, emailKind } from "./email.ts";
@@ -11,7 +12,7 @@ import { type NatsSinkConfig, natsKind } from "./nats.ts";
 import { type ProgramSinkConfig, programKind } from "./program.ts";
 import { type SnmpSinkConfig, snmpKind } from "./snmp.ts";
 import { type SyslogSinkConfig, syslogKind } from "./syslog.ts";
-import { type WebhookSinkConfig, webhookKind } from "./webhook.ts";
+import { FORMS, type WebhookSinkConfig, webhookKind } from "./webhook.ts";
 
 export type SinkConfig =
   | EmailSinkConfig
@@ -36,16 +37,33 @@ const KINDS: {
   webhook: webhookKind,
 };
 
-export const sinkSchema: z.ZodType<SinkConfig> = z.discriminatedUnion("kind", [
-  KINDS.email.schema,
-  KINDS.heartbeat.schema,
-  KINDS.module.schema,
-  KINDS.nats.schema,
-  KINDS.program.schema,
-  KINDS.snmp.schema,
-  KINDS.syslog.schema,
-  KINDS.webhook.schema,
-]);
+export const sinkSchema: z.ZodType<SinkConfig> = z.discriminatedUnion(
+  "kind",
+  [
+    KINDS.email.schema,
+    KINDS.heartbeat.schema,
+    KINDS.module.schema,
+    KINDS.nats.schema,
+    KINDS.program.schema,
+    KINDS.snmp.schema,
+    KINDS.syslog.schema,
+    KINDS.webhook.schema,
+  ],
+  { error: ({ input }) => unknownKindText(input) },
+);
+
+/** Returns undefined, which selects the default message, if the sink is no mapping. */
+function unknownKindText(sink: unknown): string | undefined {
+  if (typeof sink !== "object" || sink === null || Array.isArray(sink)) return undefined;
+  const expected = `expected one of ${Object.keys(KINDS).join(", ")}`;
+  if (!("kind" in sink)) return `is missing; ${expected}`;
+  const kind = typeof sink.kind === "string" ? sink.kind.toLowerCase() : "";
+  if (FORMS.includes(kind))
+    return `${expected}; for ${kind}, write \`kind: webhook\` and \`form: ${kind}\``;
+  // By spelling, smtp is closest to snmp
+  const similar = kind === "smtp" ? "email" : similarName(kind, Object.keys(KINDS));
+  return similar === null ? expected : `${expected}; did you mean ${similar}?`;
+}
 
 /** Runs the sinks' cross-field checks. Each path starts with the sink's index. */
 export function sinkFlaws(sinks: readonly SinkConfig[]): readonly SinkFlaw[] {

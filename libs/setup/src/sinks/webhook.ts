@@ -32,7 +32,7 @@ export interface WebhookSinkConfig extends CommonSinkConfig {
   readonly allowLinkLocal?: boolean | undefined;
 }
 
-const FORMS = [
+export const FORMS: readonly string[] = [
   "cloudevents",
   "cloudevents-binary",
   "slack",
@@ -41,7 +41,7 @@ const FORMS = [
   "pagerduty",
   "alertmanager",
   "otlp",
-] as const;
+];
 
 /**
  * The schema of the webhook URL. Error messages omit an invalid URL, because it may contain a

@@ -70,6 +70,30 @@ test.each([
   await cluster.run("root", "notify", "remove", "typo");
 });
 
+test.each([
+  { kind: "mail", want: /kind: expected one of email, .*webhook; did you mean email\?/s },
+  { kind: "slack", want: /for slack, write `kind: webhook` and `form: slack`/ },
+  { kind: undefined, want: /kind: is missing; expected one of email, / },
+])("the kind $kind is refused with the valid ones", async ({ kind, want }) => {
+  const result = await cluster.run("root", "notify", "add", file("kind.yaml", { ...HOOK, kind }));
+  expect(result).toMatchObject({ code: 65, text: expect.stringMatching(want) });
+});
+
+test("suggests a valid filter for a chat that has none", async () => {
+  async function add(more: object): Promise<string> {
+    const input = file("chat.yaml", { ...HOOK, name: "chat", form: "slack", ...more });
+    const { code, text } = await cluster.run("root", "notify", "add", input);
+    expect(code).toBe(0);
+    await cluster.run("root", "notify", "remove", "chat");
+    return text;
+  }
+  const text = await add({});
+  expect(text).toContain("chat gets every event");
+  const match: unknown = JSON.parse(/match: (\[.*\])/s.exec(text)![1]!);
+  for (const more of [{ match }, { severity: "warning" }, { form: "cloudevents" }])
+    expect(await add(more)).not.toMatch(/every event|warning/);
+});
+
 const MAIL = { kind: "email", from: "a@example.org", to: ["b@example.org"] };
 
 test.each([

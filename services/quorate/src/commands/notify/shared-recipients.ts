@@ -20,6 +20,7 @@ import {
 } from "@quorate/core";
 import { unknownEventTexts } from "@quorate/notifier";
 import type { Command } from "commander";
+import { CHAT_FILTER, chatFilterAdvice } from "./chat-filter.ts";
 
 const ADD_HELP = `
 FILE holds a recipient or a list of them, written as in notifier.sinks, or is
@@ -30,7 +31,11 @@ contents are stored in the cluster. For example:
   kind: webhook
   form: pagerduty
   url: https://events.pagerduty.com/v2/enqueue
-  tokenFile: /root/pagerduty.key`;
+  tokenFile: /root/pagerduty.key
+
+A recipient without a filter gets every event. For a chat or for mail, add:
+
+  ${CHAT_FILTER}`;
 
 export function addSharedRecipientCommands(notify: Command, cli: Cli): void {
   const adding = notify
@@ -77,6 +82,7 @@ async function add(cli: Cli, file: string, options: AddOptions): Promise<number>
   cli.printText(
     `Added ${names.join(", ")} for all nodes. To try it: quorate notify test ${names.join(" ")}`,
   );
+  for (const line of added.flatMap(chatFilterAdvice)) cli.printText(line);
   return EXIT.ok;
 }
 
