@@ -42,3 +42,26 @@ export function agentErrorText(stderr: string, lengthMax = 512): string {
     .findLast((text) => text.trim() !== "" && !text.startsWith(EXIT_REASON_PREFIX));
   return (line?.trim().replace(LOG_TIME, "") ?? "").slice(0, lengthMax);
 }
+
+const BRIEF_LENGTH_MAX = 240;
+/** The level that `ocf_log` prints, and the prefix of a program's lines: its name, or a date. */
+const LINE_START = /^([A-Z]+: )?(\S+: |\d{4}[/-]\d\d[/-]\d\d[ T])?/;
+const MINOR_LINE = /^[^a-z]*(?:warn(?:ing)?|notice|note|info)\b/i;
+
+/**
+ * Like `agentErrorText`, but reduces long output to its first error, followed by `pointer`. An exit
+ * reason is kept whole, because the agent wrote it for this purpose.
+ */
+export function briefErrorText(stderr: string, pointer: string): string {
+  const reason = exitReason(stderr);
+  if (reason !== "") return reason;
+  const text = agentErrorText(stderr, stderr.length);
+  if (text.length <= BRIEF_LENGTH_MAX) return text;
+  // `ocf_run` joins all lines of a program, so only their prefix shows where each began
+  const [start = "", , prefix] = LINE_START.exec(text) ?? [];
+  const rest = text.slice(start.length);
+  const lines = prefix === undefined ? [rest] : rest.split(` ${prefix}`);
+  const line = `${start}${lines.find((one) => !MINOR_LINE.test(one)) ?? lines[0]}`;
+  const space = `${line} `.lastIndexOf(" ", BRIEF_LENGTH_MAX);
+  return `${line.slice(0, space > start.length ? space : BRIEF_LENGTH_MAX)} ... (${pointer})`;
+}

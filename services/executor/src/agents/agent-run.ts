@@ -6,7 +6,7 @@ import {
   isDefinite,
   isFailure,
 } from "@quorate/executor";
-import { OCF_EXIT, diskReportIn, exitReason, agentErrorText, usesDisk } from "@quorate/ocf";
+import { OCF_EXIT, diskReportIn, exitReason, briefErrorText, usesDisk } from "@quorate/ocf";
 import { type RunResult, type RunningProcess, groupAlive } from "@quorate/runtime";
 import { hangReport, hangSummary } from "./describe-hang.ts";
 import { type Missing, whatIsMissing } from "./missing-agent.ts";
@@ -126,7 +126,8 @@ export function outcomeOf(
 ): RunOutcome {
   if (result.spawnError !== null) return unspawned(result, operation);
   const stderr = readableStderr(result.stderr, operation.parameters);
-  const said = agentErrorText(stderr);
+  const resource = operation.resource.replace(/:\d+$/, "");
+  const said = briefErrorText(stderr, `see \`quorate resource log ${resource}\``);
   const last = said === "" ? "" : `; last output: ${said}`;
   if (result.timedOut) {
     const { evidence } = result;

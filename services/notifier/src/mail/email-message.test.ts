@@ -75,3 +75,11 @@ test("does not let a field name inject a line", () => {
   );
   expect(mail.text).not.toContain("\nNode: node9");
 });
+
+test("the body has an agent's long error once", () => {
+  const exitReason =
+    "ERROR: nginx: [emerg] bind() to 0.0.0.0:80 failed (98: Address already in use) ... (see `quorate resource log web`)";
+  const event = { ...LOST, message: `start of web failed: ${exitReason}`, data: { exitReason } };
+  const { text } = composeEmail(event, { cluster: "c", from: "quorate@example.org" });
+  expect(text.match(/bind\(\)/g)).toHaveLength(1);
+});

@@ -1,4 +1,4 @@
-/** Composes the alert mail for an event, with its message and all its data fields. */
+/** Composes the alert mail for an event, with its message and its data fields. */
 import { type ClusterEvent, eventId, incidentId } from "@quorate/core";
 import { composeHtml } from "./email-html.ts";
 import { nextStep } from "./next-step.ts";
@@ -24,6 +24,8 @@ export interface EmailMessage {
 }
 
 const SUBJECT_MAX = 180;
+/** A longer data field, such as an agent's error, is left out if the message has it already. */
+const REPEATED_LENGTH_MAX = 80;
 
 /** The domain of `from` is used for the message id. */
 export function composeEmail(
@@ -69,6 +71,7 @@ function factsOf(event: ClusterEvent, cluster: string): readonly Fact[] {
     ["Resource", event.resource],
     ...Object.entries(event.data)
       .filter(([name]) => name !== "remedy")
+      .filter(([, value]) => value.length <= REPEATED_LENGTH_MAX || !event.message.includes(value))
       .toSorted(([a], [b]) => (a < b ? -1 : 1)),
     ["Event id", eventId(event)],
   ];
