@@ -8,8 +8,8 @@ const UNITS = join(import.meta.dirname, "../../deploy/systemd");
 /** Source: src/core/load-fragment-gperf.gperf.m4 of RHEL 8's systemd. Extend it only from there. */
 const IN_239 = `After Before CacheDirectory Conflicts Description Documentation DynamicUser
   Environment EnvironmentFile ExecReload ExecStart ExecStartPost ExecStartPre ExecStop KillMode
-  LimitCORE LimitMEMLOCK LimitNOFILE MemoryMax MemorySwapMax Nice NoNewPrivileges NotifyAccess
-  OOMScoreAdjust PartOf PrivateTmp ProtectHome ProtectSystem RemainAfterExit Restart
+  KillSignal LimitCORE LimitMEMLOCK LimitNOFILE MemoryMax MemorySwapMax Nice NoNewPrivileges
+  NotifyAccess OOMScoreAdjust PartOf PrivateTmp ProtectHome ProtectSystem RemainAfterExit Restart
   RestartPreventExitStatus RestartSec RuntimeDirectory RuntimeDirectoryPreserve SendSIGHUP Slice
   StartLimitIntervalSec StateDirectory StateDirectoryMode SyslogIdentifier TasksMax TimeoutStartSec
   TimeoutStopSec Type=notify Type=oneshot WantedBy Wants WorkingDirectory`.split(/\s+/);

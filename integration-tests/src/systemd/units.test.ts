@@ -52,6 +52,8 @@ describe.runIf(HAS_MACHINES).each([
     await cluster.machine(NODE).must(command);
     const { nodes } = await cluster.status("node2");
     expect(nodes.find(({ name }) => name === NODE)?.state).toBe("OFFLINE (stopped)");
+    const result = "systemctl show --property Result --value quorate-nats-server";
+    expect((await cluster.machine(NODE).must(result)).trim()).toBe("success");
     await cluster.machine(NODE).must("systemctl start quorate.target");
     await cluster.settled();
     expect(cluster.fencings()).toEqual([]);
