@@ -44,7 +44,7 @@ export function setsByPrecedence(parent: XmlElement, name: string): readonly Xml
  * wins, then the other sets by score. Sets with rules are skipped, because only the scheduler
  * evaluates time-dependent rules.
  */
-export function clusterOption(cib: Cib, name: string): string | null {
+export function clusterOption(cib: Pick<Cib, "root">, name: string): string | null {
   const configuration = cib.root.children.find((section) => section.name === "configuration");
   const config = configuration?.children.find((section) => section.name === "crm_config");
   if (config === undefined) return null;

@@ -51,6 +51,7 @@ export { type PolledSignal, type ServiceState, isUrgentSignal } from "./liveness
 export { Ticker } from "./ticker.ts";
 export { WakeTimer } from "./wake-timer.ts";
 export type { KnownRoster, Log, LogFields, Time, Timers, Written } from "./io-interfaces.ts";
+export { ALL_EVENTS, eventFilterText } from "./event-filter-text.ts";
 export { editDistance } from "./edit-distance.ts";
 export {
   CHANGE_DETAILS_LEVEL,

@@ -108,3 +108,5 @@ export type { Replacement } from "./apply-rules.ts";
 export type { KeptState } from "./keep-state.ts";
 export { keepLiveState, overwrittenState, someOf } from "./keep-state.ts";
 export { overriddenWrites } from "./overridden-writes.ts";
+export { defaultProperty, propertyRows, storedProperty } from "./list-properties.ts";
+export type { PropertyRow } from "./list-properties.ts";

@@ -13,7 +13,7 @@ import {
 } from "@quorate/runtime";
 import type { ConsoleOptions } from "./service.ts";
 
-export interface Launch extends Pick<ConsoleOptions, "listen" | "url" | "tls"> {
+export interface Launch extends Pick<ConsoleOptions, "listen" | "url" | "tls" | "addresses"> {
   readonly node: string;
   readonly socket: string;
 }
@@ -27,6 +27,7 @@ try {
     listen: settings.listen,
     url: settings.url,
     tls: await consoleCertificate(config, settings),
+    addresses: config.nodes,
   };
   process.stdout.write(JSON.stringify(launch));
 } catch (error) {

@@ -20,6 +20,7 @@ const TABS = {
   incidents: "Incidents",
   events: "Events",
   changes: "Changes",
+  settings: "Settings",
 };
 const TOAST_MS = 4_000;
 

@@ -2,6 +2,7 @@
 import { QuorateError } from "@quorate/core";
 import type { Logger } from "@quorate/runtime";
 import { Hono } from "hono/tiny";
+import type { NodeAddress } from "../model/responses.ts";
 import { actionRoutes } from "./action-routes.ts";
 import { createClientPool } from "./client-pool.ts";
 import { type PowerSwitch, demoRoutes } from "./demo-routes.ts";
@@ -17,6 +18,8 @@ export interface AppOptions {
   readonly url: string;
   /** Returns the path of a node's `control.sock`. */
   readonly socket: () => string;
+  /** The nodes' addresses in quorate.yaml. */
+  readonly addresses?: readonly NodeAddress[];
   /** Only the demo has a power switch. */
   readonly power?: PowerSwitch;
   readonly log: Logger;
@@ -33,7 +36,7 @@ export async function createApp(options: AppOptions, pages: string): Promise<Hon
   routes.use("/api/*", refuseCrossSite, limitBody);
   routes.route("/api", sessionRoutes({ pool, isSecure: protocol === "https:", isDemo }));
   routes.get("/api/live", liveStream);
-  routes.route("/api", readRoutes());
+  routes.route("/api", readRoutes(options.addresses ?? []));
   routes.route("/api", actionRoutes());
   if (isDemo) routes.route("/api", demoRoutes(power));
 

@@ -1,6 +1,8 @@
 /** The routes that read the cluster. */
+import { makeElement, parseXml } from "@quorate/cib";
 import type { ListEventsRequest, QuorateClient } from "@quorate/client";
-import { EVENT_SEVERITIES } from "@quorate/core";
+import { EVENT_SEVERITIES, QuorateError, parseNetwork } from "@quorate/core";
+import { propertyRows } from "@quorate/operations";
 import { Hono } from "hono/tiny";
 import * as z from "zod/mini";
 import { listIncidents, readIncident } from "../incident-reader.ts";
@@ -24,7 +26,8 @@ const EVENT_FILTER = z.object({
 const LIMIT = z.object({ limit: z.coerce.number().check(z.int(), z.gte(1), z.lte(1_000)) });
 const OPERATIONS_MAX = 40;
 
-export function readRoutes(): Hono<SessionEnv> {
+/** `configured` has the addresses from quorate.yaml, for a cluster that stores none. */
+export function readRoutes(configured: Reads["addresses"]): Hono<SessionEnv> {
   const routes = new Hono<SessionEnv>();
   function add<Name extends keyof Reads, Query>(
     name: Name,
@@ -60,5 +63,16 @@ export function readRoutes(): Hono<SessionEnv> {
     return client.listEvents({ ...filter, page, types: type ? [type] : [] } as ListEventsRequest);
   });
   add("versions", LIMIT, (client, query) => client.cibHistory(query));
+  add("addresses", NOTHING, async (client) => {
+    const stored = await client.getDocument("network");
+    const network = stored && parseNetwork(stored.text);
+    return network?.ok ? network.value.nodes : configured;
+  });
+  add("properties", NOTHING, async (client) => {
+    const parsed = parseXml((await client.cibQuery("configuration")).xml);
+    if (!parsed.ok) throw new QuorateError("QUORATE_WIRE_INVALID", "the node sent invalid XML");
+    return propertyRows({ root: makeElement("cib", {}, [parsed.value]) }, { all: true });
+  });
+  add("recipients", NOTHING, (client) => client.listRecipients());
   return routes;
 }

@@ -26,6 +26,8 @@ export interface NodeRow
     Condition,
     Pick<NodeStatus, "name" | "online" | "standby" | "maintenance" | "unclean" | "resourceCount"> {
   readonly reason: string | null;
+  /** Null if the node is unreachable. */
+  readonly version: string | null;
   readonly domains: readonly string[];
   readonly links: readonly { readonly name: string; readonly up: boolean }[];
 }
@@ -68,11 +70,19 @@ export function overviewOf(status: ClusterStatus): Overview {
 }
 
 function nodeRow(node: NodeStatus): NodeRow {
-  const { name, standby, maintenance, unclean, resourceCount, reason = null } = node;
+  const {
+    name,
+    standby,
+    maintenance,
+    unclean,
+    resourceCount,
+    reason = null,
+    version = null,
+  } = node;
   const links = node.links.map((link) => ({ name: link.name, up: link.up }));
   const domains = parseDomains(node.attributes[FAILURE_DOMAINS] ?? "") ?? [];
   const flags = { online: isOnline(node), standby, maintenance, unclean };
-  return { name, ...nodeCondition(node), ...flags, resourceCount, reason, domains, links };
+  return { name, ...nodeCondition(node), ...flags, resourceCount, reason, version, domains, links };
 }
 
 /** The status never reports a witness as online, because it runs no resources. */

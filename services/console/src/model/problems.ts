@@ -3,7 +3,10 @@ import type { Action, ClusterStatus } from "@quorate/client";
 import { type Condition, conditionsOf, entryName } from "@quorate/health";
 import { commandLine } from "./command-line.ts";
 
-export interface ProblemRow extends Pick<Condition, "severity" | "text" | "command" | "accepted"> {
+export interface ProblemRow extends Pick<
+  Condition,
+  "severity" | "node" | "text" | "command" | "accepted"
+> {
   readonly action?: Action;
 }
 
@@ -18,8 +21,8 @@ export function problemRows(
   const conditions = conditionsOf(status);
   const kinds = isLarge ? [...Map.groupBy(conditions, entryName).values()] : [];
   return [...new Set([...kinds.map((alike) => alike[0]!), ...conditions])].map((condition) => {
-    const { severity, text, detail, command, accepted } = condition;
-    const row = { severity, text: detail ?? text, command, ...(accepted && { accepted }) };
+    const { severity, node, text, detail, command, accepted } = condition;
+    const row = { severity, node, text: detail ?? text, command, ...(accepted && { accepted }) };
     const action = actionFor(condition);
     return action === null ? row : { ...row, action, command: commandLine(action) };
   });

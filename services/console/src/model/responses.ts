@@ -7,10 +7,12 @@ import type {
   EventPage,
   Explanation,
   Readiness,
+  RecipientStatus,
   ResourceLog,
   RollingRun,
 } from "@quorate/client";
 import type { Abilities } from "@quorate/core";
+import type { PropertyRow } from "@quorate/operations";
 import type { IncidentSummary } from "./incident.ts";
 import type { ResourceDefinition } from "./resource-definition.ts";
 import type { Timeline } from "./timeline.ts";
@@ -31,6 +33,14 @@ export interface Reads {
   agent: AgentMetaData | null;
   events: EventPage;
   versions: CibHistory;
+  addresses: readonly NodeAddress[];
+  properties: readonly PropertyRow[];
+  recipients: readonly RecipientStatus[];
+}
+
+export interface NodeAddress {
+  readonly name: string;
+  readonly address: string;
 }
 
 export interface SessionInfo {

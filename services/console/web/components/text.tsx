@@ -36,7 +36,14 @@ export function Time({ atMs }: { atMs: number }): VNode {
 
 /** A message of the cluster, in which backquotes enclose commands. */
 export function Message({ text }: { text: string }): VNode {
-  return <>{text.split(/`([^`]+)`/).map((part, at) => (at % 2 ? <code>{part}</code> : part))}</>;
+  return <>{text.split(/`([^`]+)`/).map((part, at) => (at % 2 ? <Quoted line={part} /> : part))}</>;
+}
+
+/** A shortened error names the command that shows the rest. The console has a page for that. */
+function Quoted({ line }: { line: string }): VNode {
+  const [, resource] = /^quorate resource log (\S+)$/.exec(line) ?? [];
+  const code = <code>{line}</code>;
+  return resource ? <a href={href(["resources", resource, "log"])}>{code}</a> : code;
 }
 
 export function Command({ line }: { line: string }): VNode {

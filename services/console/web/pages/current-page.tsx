@@ -15,8 +15,10 @@ import { EditOperationPage, NewOperationPage } from "./operation-editor.tsx";
 import { OverviewPage } from "./overview.tsx";
 import { ReadinessPage } from "./readiness.tsx";
 import { EditResourcePage, NewResourcePage } from "./resource-editor.tsx";
+import { ResourceLogPage } from "./resource-operations.tsx";
 import { ResourcePage } from "./resource.tsx";
 import { RollingPage } from "./rolling.tsx";
+import { SettingsPage } from "./settings.tsx";
 
 export function CurrentPage({ path: [page, id, ...rest] }: { path: readonly string[] }): VNode {
   const { nodes, resources } = useCluster().overview;
@@ -28,6 +30,7 @@ export function CurrentPage({ path: [page, id, ...rest] }: { path: readonly stri
   if (page === "rolling") return <RollingPage />;
   if (page === "events") return <EventsPage />;
   if (page === "changes") return <ChangesPage />;
+  if (page === "settings") return <SettingsPage />;
   if (page === "new-resource") return <Form needs={["create"]} page={<NewResourcePage />} />;
   if (page === "nodes" && node) return <NodePage node={node} />;
   if (page === "resources" && resource) return resourceView(resource, rest);
@@ -44,6 +47,7 @@ export function CurrentPage({ path: [page, id, ...rest] }: { path: readonly stri
 
 function resourceView(row: ResourceRow, [view, id]: readonly string[]): VNode {
   const resource = row.id;
+  if (view === "log") return <ResourceLogPage resource={resource} />;
   if (view === "edit")
     return <Form needs={["edit", resource]} page={<EditResourcePage row={row} />} />;
   if (view === "operation") {

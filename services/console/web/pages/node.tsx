@@ -3,18 +3,23 @@ import type { NodeRow } from "../../src/model/overview.ts";
 import { ActionButton } from "../actions/action-button.tsx";
 import { PowerButton } from "../actions/power-button.tsx";
 import { Badge } from "../components/badge.tsx";
+import { Conditions } from "../components/conditions.tsx";
 import { Facts, Page, Section } from "../components/layout.tsx";
 import { ReadinessTable } from "../components/readiness.tsx";
 import { ResourceTable } from "../components/resource-table.tsx";
 import { Await, Empty, Notice } from "../components/states.tsx";
-import { useCluster, useReadiness } from "../state/cluster.ts";
+import { useCluster, useEventRevision, useReadiness } from "../state/cluster.ts";
 import { href } from "../state/route.ts";
+import { useRead } from "../state/use-read.ts";
 
 export function NodePage({ node }: { node: NodeRow }): VNode {
   const { name, label, tone, standby, maintenance, unclean, reason, links } = node;
   const { overview } = useCluster();
   const readiness = useReadiness();
   const rows = overview.resources.filter(({ nodes }) => nodes.includes(name));
+  const conditions = overview.problems.filter((one) => one.node === name);
+  const problems = conditions.filter(({ severity }) => severity !== "info");
+  const notes = conditions.filter(({ severity }) => severity === "info");
   const linkStates = links.map((link) => [
     `Link ${link.name} from ${overview.node}`,
     link.up ? <Badge label="Up" tone="ok" /> : <Badge label="Down" tone="critical" />,
@@ -37,8 +42,11 @@ export function NodePage({ node }: { node: NodeRow }): VNode {
           <p>{reason}</p>
         </Notice>
       )}
+      {problems.length > 0 && <Conditions title="Problems" rows={problems} />}
       <Facts
         items={{
+          Address: <Address node={name} />,
+          Version: node.version ?? <span class="muted">unknown</span>,
           "Designated Controller": overview.dc === name ? "Yes" : "No",
           ...Object.fromEntries(linkStates),
           History: <a href={href(["events"], { node: name })}>Events of {name}</a>,
@@ -63,6 +71,14 @@ export function NodePage({ node }: { node: NodeRow }): VNode {
           <Empty>No resource runs on {name}.</Empty>
         )}
       </Section>
+      {notes.length > 0 && <Conditions title="Notes" rows={notes} />}
     </Page>
   );
+}
+
+function Address({ node }: { node: string }): VNode {
+  const revision = useEventRevision(({ type }) => type === "cluster.document-changed");
+  const { data, error } = useRead("addresses", {}, { revision });
+  const address = data?.find(({ name }) => name === node)?.address;
+  return address ? <>{address}</> : <span class="muted">{data || error ? "unknown" : "…"}</span>;
 }

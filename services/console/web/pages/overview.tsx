@@ -2,23 +2,21 @@
 import type { ClusterEvent, Readiness } from "@quorate/client";
 import { compareEvents, eventPosition } from "@quorate/core";
 import type { VNode } from "preact";
-import { useState } from "preact/hooks";
-import type { ProblemRow } from "../../src/model/problems.ts";
 import { ActionButton } from "../actions/action-button.tsx";
 import { Badge } from "../components/badge.tsx";
+import { Conditions, PROBLEMS_SHOWN } from "../components/conditions.tsx";
 import { DomainTable } from "../components/domain-readiness.tsx";
-import { EventTable, SEVERITIES } from "../components/event-table.tsx";
+import { EventTable } from "../components/event-table.tsx";
 import { Facts, Page, Section } from "../components/layout.tsx";
 import { ReadinessBadge, ReadinessTable } from "../components/readiness.tsx";
 import { Await, Notice } from "../components/states.tsx";
-import { Command, Links, Message } from "../components/text.tsx";
+import { Links } from "../components/text.tsx";
 import { useCluster, useEventRevision, useReadiness } from "../state/cluster.ts";
 import { type Loaded, useRead } from "../state/use-read.ts";
 import { NodeList } from "./node-list.tsx";
 import { ResourceList } from "./resource-list.tsx";
 import { RunNotice } from "./rolling.tsx";
 
-const PROBLEMS_SHOWN = 5;
 const EVENTS_SHOWN = 6;
 const DAY_MS = 86_400_000;
 
@@ -70,35 +68,6 @@ function Problems(): VNode | null {
 function Notes(): VNode | null {
   const rows = useCluster().overview.problems.filter(({ severity }) => severity === "info");
   return rows.length === 0 ? null : <Conditions title="Notes" rows={rows} />;
-}
-
-function Conditions({ title, rows }: { title: string; rows: readonly ProblemRow[] }): VNode {
-  const [limit, setLimit] = useState(PROBLEMS_SHOWN);
-  const showAll = (
-    <button type="button" onClick={() => setLimit(Infinity)}>
-      Show all
-    </button>
-  );
-  return (
-    <Section title={title} aside={rows.length} actions={rows.length > limit && showAll}>
-      <ul class="list problems">
-        {rows.slice(0, limit).map(({ severity, accepted, text, command, action }) => (
-          <li>
-            <Badge {...SEVERITIES[severity]} {...(accepted && { label: "Accepted" })} />
-            <p>
-              <Message text={text} />
-            </p>
-            {command !== null && (
-              <div class="row">
-                <Command line={command} />
-                {action && <ActionButton {...action} />}
-              </div>
-            )}
-          </li>
-        ))}
-      </ul>
-    </Section>
-  );
 }
 
 function ResourceSummary(): VNode | null {

@@ -2,14 +2,26 @@
 import type { OperationRecord } from "@quorate/client";
 import type { VNode } from "preact";
 import { Badge } from "../components/badge.tsx";
-import { Section } from "../components/layout.tsx";
+import { Page, Section } from "../components/layout.tsx";
 import { Await, Empty, Notice } from "../components/states.tsx";
 import { Message, Output, Time } from "../components/text.tsx";
 import { durationText } from "../format.ts";
 import { useEventRevision } from "../state/cluster.ts";
+import { href } from "../state/route.ts";
 import { useRead } from "../state/use-read.ts";
 
 const OCF_NOT_RUNNING = 7;
+
+export function ResourceLogPage({ resource }: { resource: string }): VNode {
+  return (
+    <Page
+      title={`Log of ${resource}`}
+      actions={<a href={href(["resources", resource])}>Go to {resource}</a>}
+    >
+      <Operations resource={resource} />
+    </Page>
+  );
+}
 
 export function Operations({ resource }: { resource: string }): VNode {
   const revision = useEventRevision(({ type }) => type.startsWith("resource."));

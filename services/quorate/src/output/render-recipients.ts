@@ -1,10 +1,6 @@
 /** Formats notification recipients and dead letters (undeliverable notifications) as text. Pure. */
-import type {
-  DeadLetterStatus,
-  EventFilter,
-  RecipientStatus,
-  SilenceStatus,
-} from "@quorate/client";
+import type { DeadLetterStatus, RecipientStatus, SilenceStatus } from "@quorate/client";
+import { ALL_EVENTS, eventFilterText } from "@quorate/core";
 import type { TimeText, Times } from "@quorate/terminal";
 
 const NAME_WIDTH_MAX = 30;
@@ -34,7 +30,7 @@ export function recipientLines(
 
 function getsLines({ kind, gets, isClusterWide }: RecipientStatus): readonly string[] {
   if (kind === "unknown") return [];
-  const what = kind === "heartbeat" ? "heartbeats" : filterText(gets);
+  const what = kind === "heartbeat" ? "heartbeats" : eventFilterText(gets);
   return [`gets ${what}${isClusterWide === true ? "; cluster-wide" : ""}`];
 }
 
@@ -60,7 +56,7 @@ function stateText(
 }
 
 function isOfAll({ events }: SilenceStatus): boolean {
-  return filterText(events) === ALL;
+  return eventFilterText(events) === ALL_EVENTS;
 }
 
 function silenceText(
@@ -68,23 +64,9 @@ function silenceText(
   { moment }: Times,
   nowMs: number,
 ): string {
-  const what = filterText(events);
-  const which = what === ALL ? "" : ` for ${what}`;
+  const what = eventFilterText(events);
+  const which = what === ALL_EVENTS ? "" : ` for ${what}`;
   return `silenced${which} until ${moment(untilMs, nowMs)} by ${by}: ${reason}`;
-}
-
-const ALL = "all events";
-
-/** Describes a filter, such as `fencing.*, node.lost (warning or higher) about node1`. */
-function filterText({ match, severityMin, nodes, resources }: EventFilter): string {
-  const isEvery = match.length === 0 || match.includes("*");
-  const about = [...nodes, ...resources];
-  const parts = [
-    isEvery ? ALL : match.join(", "),
-    ...(severityMin === "info" ? [] : [`(${severityMin} or higher)`]),
-    ...(about.length === 0 ? [] : [`about ${about.join(", ")}`]),
-  ];
-  return parts.join(" ");
 }
 
 export function deadLetterLines(

@@ -1,18 +1,15 @@
 /** The forms of `quorate configure` that only read: `show` and `get_property`. */
 import {
   CLUSTER_OPTIONS,
-  type Cib,
-  NEWER_NAMES,
   type XmlElement,
   child,
-  clusterOption,
   descendants,
   isTrue,
   serializeXml,
 } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { nearestWordHint, printConfiguration, selectedIds } from "@quorate/dialects";
-import { propertyNames } from "@quorate/operations";
+import { defaultProperty, storedProperty } from "@quorate/operations";
 import { visibleText } from "@quorate/terminal";
 import type { Target } from "../../targets/cib-target.ts";
 
@@ -65,20 +62,4 @@ export async function getProperty(
     cli.printLine(isTest ? String(isTrue(value)) : (value ?? ""));
   }
   return EXIT.ok;
-}
-
-/** Returns the value that counts, under whichever of its names the property is stored. */
-export function storedProperty(cib: Cib, name: string): string | null {
-  const age = (one: string): number => NEWER_NAMES.findIndex(([, newer]) => newer === one);
-  const newestFirst = propertyNames(name).toSorted((a, b) => age(b) - age(a));
-  return newestFirst.map((one) => clusterOption(cib, one)).find((value) => value !== null) ?? null;
-}
-
-export function defaultProperty(name: string): string | null {
-  const option = Object.hasOwn(CLUSTER_OPTIONS, name) ? CLUSTER_OPTIONS[name] : undefined;
-  if (option === undefined || option.defaultValue === null) return null;
-  const { kind, defaultValue } = option;
-  const isTime = ["time", "timeout", "wait", "delay"].some((one) => one === kind);
-  if (isTime && typeof defaultValue === "number") return `${defaultValue / 1_000}s`;
-  return `${defaultValue}${kind === "percentage" ? "%" : ""}`;
 }

@@ -1,5 +1,4 @@
 /** `quorate property list` and `quorate constraint list`. */
-import { CLUSTER_OPTIONS, NEWER_NAMES } from "@quorate/cib";
 import {
   type Cli,
   CommandFailure,
@@ -8,12 +7,10 @@ import {
   addQueryAction,
   fetchCib,
 } from "@quorate/cli";
-import { maskValue } from "@quorate/core";
 import { printConfiguration } from "@quorate/dialects";
-import { Draft, constraintsAround, orRefusal, pairsIn } from "@quorate/operations";
+import { Draft, constraintsAround, orRefusal, propertyRows } from "@quorate/operations";
 import { visibleText } from "@quorate/terminal";
 import type { Command } from "commander";
-import { defaultProperty, storedProperty } from "../configuration/configure-queries.ts";
 
 interface ListOptions {
   readonly all?: boolean;
@@ -30,17 +27,7 @@ export function addPropertyList(property: Command, cli: Cli): void {
 
 async function listProperties(cli: Cli, { all = false, outputAs }: ListOptions): Promise<number> {
   const cib = await fetchCib(await cli.client());
-  const sets = new Draft(cib.root).items("crm_config");
-  const byRule = pairsIn(sets.filter((set) => set.named("rule").length > 0));
-  const stored = [...pairsIn(sets).keys()];
-  const others = Object.keys(CLUSTER_OPTIONS).filter(
-    (name) => storedProperty(cib, name) === null && !NEWER_NAMES.some(([, one]) => one === name),
-  );
-  const rows = [...new Set([...stored, ...(all ? others : [])])].toSorted().map((name) => {
-    const own = storedProperty(cib, name);
-    const value = own === null ? defaultProperty(name) : maskValue(name, own).text;
-    return { name, value, isDefault: own === null, hasRule: byRule.has(name) };
-  });
+  const rows = propertyRows(cib, { all });
   if (outputAs === "json") cli.printJson(rows);
   else if (rows.length === 0) cli.print("No property is set. Use --all to see the defaults");
   for (const { name, value, isDefault, hasRule } of outputAs === "json" ? [] : rows) {
