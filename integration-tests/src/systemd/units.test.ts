@@ -2,7 +2,7 @@
  * Tests that a node leaves and rejoins cleanly, in whatever order its systemd units are stopped and
  * started.
  */
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { startSystemdCluster } from "./machines/cluster.ts";
 import type { ObservedCluster } from "./machines/observed-cluster.ts";
@@ -121,3 +121,22 @@ describe.runIf(HAS_MACHINES)("the first node of a new cluster", { timeout: LIMIT
     }
   });
 });
+
+test.runIf(HAS_MACHINES)(
+  "the bus does not fail by a clean stop",
+  { timeout: LIMIT_MS },
+  async () => {
+    const rack = await makeSystemdMachines({ machines: 1 });
+    onTestFinished(() => rack.close());
+    const machine = rack.machine(NODE);
+    await machine.powerOn();
+    const script = `set -e
+    mkdir -p /etc/quorate
+    (umask 077; echo 'listen: 127.0.0.1:4333' >/etc/quorate/nats-server.conf)
+    systemctl start quorate-nats-server
+    timeout 60 sh -c 'until ss -Hlnt sport = :4333 | grep -q .; do sleep 0.2; done'
+    systemctl stop quorate-nats-server
+    systemctl show -P ActiveState quorate-nats-server`;
+    expect((await machine.must(script, 120_000)).trim()).toBe("inactive");
+  },
+);
