@@ -60,7 +60,7 @@ describe("the console", () => {
   });
 
   test("shows the first line of a long error, and links to the rest", async () => {
-    await expect.poll(text, wait).toContain("web is DOWN");
+    await expect.poll(text, wait).toContain("no node can run it");
     expect(await text()).toContain(BIND);
     expect(await text()).not.toContain(`${BIND} nginx`);
     faults.push(...(await reviewView(page, "long-error")));
