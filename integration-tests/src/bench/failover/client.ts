@@ -9,16 +9,21 @@ const ANSWER_MS = 1_000;
 
 /**
  * Asks for the page until it arrives, and returns the wall-clock time of that. No request waits for
- * an earlier one, so a request that hangs does not lengthen the outage.
+ * an earlier one, so a request that hangs does not lengthen the outage. With `awaitsGap`, only a
+ * request that is sent after a failed one counts.
  */
-export function awaitPage(timeoutMs: number): Promise<number> {
+export function awaitPage(timeoutMs: number, { awaitsGap = false } = {}): Promise<number> {
+  let hasFailed = false;
   return new Promise((resolve, reject) => {
     const stop = (): void => {
       clearInterval(asking);
       clearTimeout(limit);
     };
     const ask = async (): Promise<void> => {
-      if (!(await fetchPage()).includes(PAGE)) return;
+      const counts = hasFailed || !awaitsGap;
+      const isServed = (await fetchPage()).includes(PAGE);
+      hasFailed ||= !isServed;
+      if (!isServed || !counts) return;
       stop();
       resolve(Date.now());
     };

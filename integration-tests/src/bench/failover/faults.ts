@@ -16,6 +16,7 @@ const REPLAY_TIMEOUT_MS = 10_000;
 const HEARTBEAT_PORT = "7694";
 const COMMANDS: Readonly<Record<ResourceFault, string>> = {
   daemon: "read pid < /run/nginx.pid && kill -KILL -- -$pid",
+  "main-process": "read pid < /run/nginx.pid && kill -KILL $pid && echo $pid > /run/killed.pid",
   address: `ip address del ${ADDRESS}/24 dev eth0`,
   mount: `umount --lazy ${MOUNT_POINT}`,
 };
@@ -34,7 +35,10 @@ export async function duringFault(
 ): Promise<void> {
   if (isResourceFault(fault)) {
     const seconds = await machine.must(`echo $EPOCHREALTIME; ${COMMANDS[fault]}`);
-    return observe(Math.floor(Number(seconds) * 1_000));
+    await observe(Math.floor(Number(seconds) * 1_000));
+    // Workers that are left would keep the port in later trials
+    if (fault === "main-process") await machine.run("kill -KILL -- -$(cat /run/killed.pid)");
+    return;
   }
   const faultMs = Date.now();
   await machine.pauseDuring(async () => {

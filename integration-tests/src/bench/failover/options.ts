@@ -14,8 +14,8 @@ import type { Column } from "./samples.ts";
 const HELP = `npm run bench -- failover [OPTIONS]
 
   --cases LIST         daemon,address,mount,panic,power-loss,frozen,redfish,
-                       two-nodes, or single rows such as frozen-slow and
-                       two-nodes-cord; pause checks the pause tolerance
+                       main-process,two-nodes, or single rows such as
+                       frozen-slow; pause checks the pause tolerance
   --systems LIST       quorate,pacemaker
   --no-peer            the same as --systems quorate
   --agents LIST        Quorate's agents: heartbeat (Debian's), quorate (its own)

@@ -1,6 +1,6 @@
 /** The rows of the table: which fault strikes which cluster, and through which fence device. */
 
-export const RESOURCE_FAULTS = ["daemon", "address", "mount"] as const;
+export const RESOURCE_FAULTS = ["daemon", "main-process", "address", "mount"] as const;
 export type ResourceFault = (typeof RESOURCE_FAULTS)[number];
 /** After `cord` the machine is dead, but its outlet is still on. */
 export type NodeFault = "power-loss" | "cord" | "frozen" | "panic";
@@ -39,6 +39,7 @@ const PAIR = { nodes: 2, victim: null } as const;
 
 export const ROWS: readonly Row[] = [
   row("daemon", "daemon killed", "daemon"),
+  row("main-process", "main process killed", "main-process"),
   row("address", "address disappears", "address"),
   row("mount", "mount disappears", "mount"),
   row("panic", "kernel panic", "panic"),

@@ -15,6 +15,7 @@ export const MEMBERS: Readonly<Record<ResourceFault, Member>> = {
   address: { id: "address", monitorMs: 10_000 },
   mount: { id: "disk", monitorMs: 20_000 },
   daemon: { id: "server", monitorMs: 20_000 },
+  "main-process": { id: "server", monitorMs: 20_000 },
 };
 
 /**

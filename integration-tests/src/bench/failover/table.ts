@@ -11,6 +11,8 @@ const AGENT_NAMES = { heartbeat: "Debian's", quorate: "own" } as const;
 /** Each note is shown if a row's id begins with its key. */
 const NOTES: Readonly<Record<string, string>> = {
   daemon: "The daemon has a monitor every 20 s.",
+  "main-process":
+    "Main process: the time until a new nginx answers. The old workers serve\n  clients for part of it.",
   address: "The address has a monitor every 10 s.",
   mount: "The mount has a monitor every 20 s.",
   panic:

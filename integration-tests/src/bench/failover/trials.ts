@@ -93,7 +93,8 @@ async function startTrials(options: ClusterOptions): Promise<Trials> {
       let [faultMs, servedMs] = [0, 0];
       await duringFault(fault, target, async (atMs) => {
         faultMs = atMs;
-        servedMs = await awaitPage(toleranceMs + WAIT.timeoutMs);
+        const awaitsGap = fault === "main-process"; // its workers still answer
+        servedMs = await awaitPage(toleranceMs + WAIT.timeoutMs, { awaitsGap });
       });
       // Without this step, the fault has not had its intended effect
       const proof = isOfResource ? "resourceFailedMs" : "fencingConfirmedMs";
