@@ -6,11 +6,13 @@ import { createHash } from "node:crypto";
 import {
   chmodSync,
   cpSync,
+  existsSync,
   lstatSync,
   mkdirSync,
   readFileSync,
   readdirSync,
   renameSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -67,10 +69,12 @@ export function writeCommonFiles(build: PackageBuild, zshCompletions: string): v
 
 /** Returns the time of a package's files: that of the last commit. */
 export function sourceEpoch(): string {
-  return (
-    process.env["SOURCE_DATE_EPOCH"] ??
-    output("git", ["log", "-1", "--format=%ct"], { cwd: PROJECT_DIR })
-  );
+  const given = process.env["SOURCE_DATE_EPOCH"];
+  if (given !== undefined) return given;
+  if (existsSync(join(PROJECT_DIR, ".git")))
+    return output("git", ["log", "-1", "--format=%ct"], { cwd: PROJECT_DIR });
+  // A source archive gives that time to all its files
+  return String(Math.floor(statSync(join(PROJECT_DIR, "package.json")).mtimeMs / 1_000));
 }
 
 /** Packs the built project into `directory`, and returns the path of the npm package. */
@@ -100,7 +104,7 @@ function writeDocuments(root: string): void {
   write(join(root, DOCUMENTS, "NEWS.md.gz"), gzipSync(read("CHANGELOG.md"), { level: 9 }));
   write(
     join(root, DOCUMENTS, "README.md"),
-    "The manual is in /usr/lib/quorate/docs. Begin with getting-started.md.\n",
+    "The manual is in /usr/lib/quorate/docs. Begin with quick-start.md.\n",
   );
   const manuals = join(PROJECT_DIR, "dist", "man");
   for (const page of readdirSync(manuals)) {

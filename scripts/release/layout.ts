@@ -4,7 +4,12 @@ export const PUBLIC_KEY = "quorate.asc";
 export const CHECKSUMS = "SHA256SUMS";
 /** Contains the `Source` of the latest release. */
 export const MANIFEST = "release.json";
-export const PACKAGE_DIRS = { deb: "apt/pool", rpm: "rpm/packages", npm: "npm" } as const;
+export const PACKAGE_DIRS = {
+  deb: "apt/pool",
+  rpm: "rpm/packages",
+  npm: "npm",
+  source: "source",
+} as const;
 export const SBOM_DIR = "sbom";
 export const MANUAL_DIR = "manual";
 
@@ -14,6 +19,7 @@ export const ENTRIES: readonly string[] = [
   "apt",
   "rpm",
   PACKAGE_DIRS.npm,
+  PACKAGE_DIRS.source,
   SBOM_DIR,
   MANUAL_DIR,
   "index.html",

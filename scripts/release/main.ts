@@ -11,6 +11,7 @@ import { readReleaseOptions } from "./options.ts";
 import {
   type Release,
   addNpmPackage,
+  addSourceArchive,
   addSystemPackage,
   bundlePrograms,
   includePackage,
@@ -80,6 +81,7 @@ async function build(release: Release): Promise<void> {
   if (latest?.version === version) {
     process.stderr.write(`The folder already has ${version}, so no package is built.\n`);
   } else {
+    await step("Archiving the source", () => addSourceArchive(release));
     await step("Bundling the programs", bundlePrograms);
     await step("Building the npm package", () => addNpmPackage(release));
     await step("Building the Debian package", () => addSystemPackage(release, "deb"));

@@ -31,6 +31,7 @@ import {
   natsServer,
 } from "./sbom.ts";
 import type { SigningKey } from "./signing-key.ts";
+import { packSource } from "./source-archive.ts";
 import type { Source } from "./source.ts";
 
 const FORMATS = {
@@ -90,9 +91,12 @@ function requireIntact(file: string, work: string): void {
 /** Returns the formats in which the folder no longer has a package of this version. */
 export function withdrawnFormats(dir: string, version: string): readonly string[] {
   const isOfVersion = (name: string): boolean =>
-    [`_${toDebianVersion(version)}_`, `-${toDebianVersion(version)}-`, `-${version}.tgz`].some(
-      (part) => name.includes(part),
-    );
+    [
+      `_${toDebianVersion(version)}_`,
+      `-${toDebianVersion(version)}-`,
+      `-${version}.tgz`,
+      `-${version}.tar.gz`,
+    ].some((part) => name.includes(part));
   return Object.entries(PACKAGE_DIRS)
     .filter(([, path]) => !readdirSync(join(dir, path)).some(isOfVersion))
     .map(([format]) => format);
@@ -102,6 +106,11 @@ export function withdrawnFormats(dir: string, version: string): readonly string[
 export function bundlePrograms(): void {
   output("buf", ["generate"], { cwd: PROJECT_DIR });
   output(process.execPath, ["scripts/package/build.mjs"], { cwd: PROJECT_DIR });
+}
+
+export function addSourceArchive(release: Release): void {
+  const built = packSource(release);
+  addPackage(release, built, join(PACKAGE_DIRS.source, basename(built)));
 }
 
 export function addNpmPackage(release: Release): void {

@@ -129,6 +129,21 @@ describe.runIf(folder !== "")("npm run release", { timeout: 15 * 60_000 }, () =>
     expect(JSON.stringify(components)).not.toMatch(/undefined|\{\}|vitest/);
   });
 
+  test("has a source archive that builds the Debian package", () => {
+    shell(`tar -xf ${folder}/source/quorate-${VERSION}.tar.gz`);
+    const source = join(dir, `quorate-${VERSION}`);
+    expect(readdirSync(source).filter((name) => /^(\.git|node_modules|dist)$/.test(name))).toEqual(
+      [],
+    );
+    // The tests cannot reach the registry
+    shell(`cp -a ${installation.root}/node_modules ${source}`);
+    shell(`touch -r ${installation.root}/package-lock.json ${source}/package-lock.json`);
+    const built = shell(
+      `cd ${source} && ${process.execPath} scripts/package.mjs | tail -n 1`,
+    ).trim();
+    expect(shell(`cd ${source} && dpkg-deb --field ${built} Version`)).toBe(`${VERSION}\n`);
+  });
+
   describe("into an earlier release", () => {
     beforeEach(() => cpSync(folder, dir, { recursive: true }));
 
@@ -183,7 +198,7 @@ describe.runIf(folder !== "")("npm run release", { timeout: 15 * 60_000 }, () =>
     test("keeps packages and other files, also after a run was killed in its last step", () => {
       shell(VERIFY);
       writeFileSync(join(dir, "robots.txt"), "User-agent: *\n");
-      const kept = "sha256sum robots.txt apt/pool/* rpm/packages/* npm/* sbom/*";
+      const kept = "sha256sum robots.txt apt/pool/* rpm/packages/* npm/* source/* sbom/*";
       const before = shell(kept);
       mkdirSync(join(dir, ".release-complete"));
       renameSync(join(dir, "rpm"), join(dir, ".release-complete/rpm"));

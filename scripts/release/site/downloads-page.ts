@@ -27,7 +27,8 @@ export function downloadsPage({ stage, version, commit, key, url }: Release): st
 The latest release is Quorate ${version}, built from commit \`${commit}\`.${notice}
 Install it with [apt](docs/install.md#add-the-apt-repository), or with
 [dnf or zypper](docs/recipes/rhel-and-suse.md#add-the-repository), which check its signature.
-Read the [changelog](CHANGELOG.md) before you upgrade.
+Read the [changelog](CHANGELOG.md) before you upgrade. The \`.tgz\` file is the npm package, and
+the \`.tar.gz\` file is [the source](docs/install.md#get-the-source).
 
 | package | size | bill of materials |
 |---|--:|---|

@@ -3,11 +3,12 @@ import { readFileSync, readdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { BuildError } from "../../package/build-tools.ts";
 import { PROJECT_DIR, read } from "../../package/package-tree.ts";
+import { frontPage } from "./front-page.ts";
 
 export const FRONT_PAGE = "README.md";
 /** Stands for the publisher's address in the Markdown files. */
 export const PLACEHOLDER_URL = "https://example.org/quorate";
-/** Text that the site omits, because it explains the placeholder. */
+/** Text that the site omits, because it is for the readers of a clone. */
 const UNPUBLISHED = /<!-- unpublished -->[^]*?<!-- \/unpublished -->/g;
 /** Code is matched too, so that a link inside it is skipped. */
 const CODE_OR_LINK = /^ *```[^]*?^ *```|`[^`\n]*`|\[([^[\]]*)\]\((?!\w+:)([^)#\s]+)(#[^)]*)?\)/gm;
@@ -62,6 +63,7 @@ function contentOf(path: string): string | Buffer {
   if (stat === undefined) {
     throw new BuildError(`The manual links to ${path}, which is missing. Run: npm test -- docs`);
   }
+  if (path === FRONT_PAGE) return frontPage(read(path));
   if (path.endsWith(".md")) return read(path);
   if (PAGE_OR_IMAGE.test(path)) return readFileSync(full);
   const listing = (file: string): string => ["```text", read(file).trimEnd(), "```\n"].join("\n");
