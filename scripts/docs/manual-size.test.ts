@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { readText, textFiles } from "./project-files.ts";
 
 const WORDS_MAX = 24_000;
-const PAGES_MAX = 18;
+const PAGES_MAX = 20;
 const INDEX = "docs/README.md";
 /** The index, and the pages in docs/ itself that are about Quorate's design, not about a task. */
 const NOT_TASKS = [INDEX, "docs/architecture.md", "docs/benchmarks.md", "docs/decisions.md"];
@@ -16,6 +16,12 @@ test("the task pages stay within their budget, counted as by `wc -w`", () => {
   expect(TASK_PAGES).toContain("docs/getting-started.md");
   expect(TASK_PAGES.length).toBeLessThanOrEqual(PAGES_MAX);
   expect(words.length).toBeLessThanOrEqual(WORDS_MAX);
+});
+
+test("the quick start has at most 400 words and ten commands", () => {
+  const page = readText("docs/quick-start.md");
+  expect(page.trim().split(/\s+/).length).toBeLessThanOrEqual(400);
+  expect(page.match(/^\w+# /gm)?.length).toBeLessThanOrEqual(10);
 });
 
 test("the index links to every page except the decision records", () => {

@@ -173,7 +173,7 @@ const CI = [
 ].map((suite) => ({ ...suite, tier: "ci" }));
 
 const ANSIBLE = machines("ansible", "the Ansible role", 350, ["systemd/ansible"]);
-const APT = machines("apt-repository", "installing and upgrading by apt", 420, [
+const APT = machines("apt-repository", "installing and upgrading by apt", 780, [
   "systemd/release/apt-*",
 ]);
 const UNITS = machines("unit-resources", "systemd units as resources", 900, [

@@ -66,12 +66,12 @@ describe.runIf(folder !== "")("the site", { timeout: 15 * 60_000 }, () => {
     expect(own.filter(([link]) => !targets.has(link))).toEqual([]);
   });
 
-  test.each(["getting-started", "install", "recipes/rhel-and-suse"])(
+  test.each(["index", "docs/install", "docs/recipes/rhel-and-suse"])(
     "%s has the publisher's address",
     (name) => {
-      const html = readFileSync(join(folder, `manual/docs/${name}.html`), "utf8");
+      const html = readFileSync(join(folder, `manual/${name}.html`), "utf8");
       expect(html).toContain(RELEASE_URL);
-      expect(html).not.toMatch(/example\.org|no public repository/);
+      expect(html).not.toMatch(/example\.org|no public repository|in a clone/);
     },
   );
 
@@ -85,6 +85,17 @@ describe.runIf(folder !== "")("the site", { timeout: 15 * 60_000 }, () => {
     await page.waitForURL(/highlight=fenced/);
     expect(await page.locator("main mark").first().innerText()).toMatch(/fenced/i);
   });
+
+  test.each(["split brain", "virtual IP", "floating IP", "keepalived", "Proxmox", "uninstall"])(
+    'finds an answer for "%s"',
+    async (words) => {
+      await page.goto(`${server.url}/manual/index.html?search=${encodeURIComponent(words)}`);
+      const first = page.locator("#mdbook-searchresults a").first();
+      expect(await first.getAttribute("href")).toMatch(
+        /\/(faq|concepts|haproxy|quick-start)\.html/,
+      );
+    },
+  );
 
   test("has loaded nothing from another host, missed no file, and thrown no error", () => {
     expect(faults).toEqual([]);

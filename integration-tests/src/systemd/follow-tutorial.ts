@@ -1,26 +1,39 @@
 /** The tests that type the steps of docs/getting-started.md, and check its failover. */
 import type { EventPosition } from "@quorate/client";
-import { beforeAll, expect, test } from "vitest";
+import { type MailSink, startMailSink } from "@quorate/fixtures/mail-sink";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import type { GuideStep } from "../testbed/guide-steps.ts";
-import { type PageReader, WAIT_MS, makePageReader, nameOf } from "./docs-page-runner.ts";
+import { WAIT_MS } from "./docs-page-runner.ts";
+import { followPage } from "./follow-page.ts";
+import { TEST_ADDRESS } from "./machines/network.ts";
 import type { ObservedCluster } from "./machines/observed-cluster.ts";
 import type { PduRack } from "./pdu-rack.ts";
 
+const SMTP_PORT = 25;
+
 let cluster: ObservedCluster;
 let rack: PduRack;
-let reader: PageReader;
+let mailServer: MailSink;
 /** The last event before the power cut. */
 let beforeCut: EventPosition;
 
 /** Registers the tests. An earlier `beforeAll` must start the rack. */
 export function followTutorial(steps: readonly GuideStep[], startedRack: () => PduRack): void {
-  beforeAll(() => {
+  beforeAll(async () => {
     rack = startedRack();
     ({ cluster } = rack);
-    reader = makePageReader(cluster.machines);
+    mailServer = await startMailSink({ address: TEST_ADDRESS, port: SMTP_PORT });
+    for (const machine of cluster.machines.values())
+      await machine.must(`echo ${TEST_ADDRESS} mail.example.org >>/etc/hosts && sync /etc/hosts`);
   });
+  afterAll(() => mailServer?.close());
 
-  for (const step of steps) test(nameOf(step), () => follow(step));
+  followPage(steps, { rack: startedRack, hasFencing: true, beforeCrash: markEvents });
+
+  test("the test mail has arrived, and the console answers", async () => {
+    expect(mailServer.mails().flatMap(({ to }) => to)).toContain("admins@example.org");
+    await cluster.machine("node3").must("curl -fsSk https://10.77.0.1:7422/");
+  });
 
   test("the PDU power-cycled node2, and no other node", () => {
     expect(rack.switched).toEqual(["node2 off", "node2 on"]);
@@ -45,25 +58,14 @@ export function followTutorial(steps: readonly GuideStep[], startedRack: () => P
   });
 }
 
-async function follow(step: GuideStep): Promise<void> {
-  switch (step.kind) {
-    case "command":
-      return reader.run(step.on, step.command, step.want);
-    case "crash":
-      await cluster.settled();
-      // Events arrive asynchronously, so wait for the last start event before marking the position
-      // in the event log.
-      await expect
-        .poll(() => cluster.events.find({ type: "resource.started", resource: "server" }), {
-          timeout: WAIT_MS,
-        })
-        .not.toEqual([]);
-      beforeCut = cluster.events.mark();
-      return rack.unplug(step.node);
-    case "boot":
-      return rack.plugIn(step.node);
-    case "copy":
-    case "file":
-      throw new Error(`the tutorial has no step of the kind ${step.kind}`);
-  }
+/** Events arrive asynchronously, so this waits for the last start before it marks the position. */
+async function markEvents(): Promise<void> {
+  await cluster.settled();
+  const lastStarts = (): readonly unknown[] =>
+    cluster.events
+      .find({ type: "resource.started", node: "node2" })
+      .slice(-2)
+      .map(({ resource }) => resource);
+  await expect.poll(lastStarts, { timeout: WAIT_MS }).toEqual(["disk", "server"]);
+  beforeCut = cluster.events.mark();
 }

@@ -9,8 +9,8 @@ import { followTutorial } from "./follow-tutorial.ts";
 import { HAS_MACHINES } from "./machines/systemd-machines.ts";
 import { type PduRack, startPduRack } from "./pdu-rack.ts";
 
-/** The tutorial tells this reader to "skip the first four commands". */
-const REPOSITORY_STEPS = 4;
+/** The tutorial tells this reader to "replace the first command". */
+const REPOSITORY_STEPS = 1;
 const FROM_FILE = sectionsOf("docs/install.md").find(
   ({ title }) => title === "Install the Debian package",
 );

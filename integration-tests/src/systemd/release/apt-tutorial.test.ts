@@ -1,30 +1,16 @@
 /** A new user follows docs/getting-started.md word for word, with a release's apt repository. */
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RELEASE_URL, VERSION, testRelease } from "../../release/test-release.ts";
-import { type WebServer, serveFolder } from "../../release/web-server.ts";
-import { STEP_MS } from "../docs-page-runner.ts";
+import { describe, expect, test } from "vitest";
+import { VERSION } from "../../release/test-release.ts";
+import { STEP_MS, WAIT_MS } from "../docs-page-runner.ts";
 import { followTutorial } from "../follow-tutorial.ts";
-import { HAS_MACHINES } from "../machines/systemd-machines.ts";
-import { type PduRack, startPduRack } from "../pdu-rack.ts";
-import { freshImage } from "./fresh-image.ts";
-import { publishedSteps } from "./published-steps.ts";
+import { HAS_FRESH_RACK, useFreshRack } from "./fresh-rack.ts";
+import { publishedSteps, repositorySteps } from "./published-steps.ts";
 
-const { folder = "" } = testRelease() ?? {};
-const STEPS = publishedSteps("docs/getting-started.md");
-
-let rack: PduRack;
-let server: WebServer;
+const STEPS = [...repositorySteps(), ...publishedSteps("docs/getting-started.md")];
 
 // Skipped without root or the tools of a release
-describe.runIf(HAS_MACHINES && folder !== "")("the tutorial", { timeout: STEP_MS }, () => {
-  beforeAll(async () => {
-    rack = await startPduRack(3, { quorate: "none", base: freshImage("apt") });
-    server = await serveFolder(folder, RELEASE_URL);
-  }, STEP_MS);
-  afterAll(async () => {
-    server?.close();
-    await rack?.close();
-  });
+describe.runIf(HAS_FRESH_RACK)("the tutorial", { timeout: STEP_MS }, () => {
+  const rack = useFreshRack(3);
 
   test("installs with the commands of docs/install.md", () => {
     const steps = ["Add the apt repository", "Install with apt"].flatMap((title) =>
@@ -33,10 +19,25 @@ describe.runIf(HAS_MACHINES && folder !== "")("the tutorial", { timeout: STEP_MS
     expect(STEPS.slice(0, steps.length)).toEqual(steps);
   });
 
-  followTutorial(STEPS, () => rack);
+  followTutorial(STEPS, rack);
+
+  test("nginx restarts in place after `kill -9` of its main process", async () => {
+    const { cluster } = rack();
+    const node = cluster.machine("node3");
+    const after = cluster.events.mark();
+    await node.must("kill -9 $(cat /run/nginx.pid)");
+    const starts = () =>
+      cluster.events
+        .find({ after, type: "resource.started" })
+        .map((event) => `${event.resource} on ${event.node}`);
+    await expect.poll(starts, { timeout: WAIT_MS }).not.toEqual([]);
+    await cluster.settled();
+    expect(starts()).toEqual(["server on node3"]);
+    expect(await node.must("curl -sS http://10.77.0.100/")).toBe("Hello from the cluster\n");
+  });
 
   test("the machines run this version, and still have no Node.js, npm or git", async () => {
-    for (const machine of rack.cluster.machines.values()) {
+    for (const machine of rack().cluster.machines.values()) {
       expect(await machine.must("quorate --version")).toBe(`${VERSION}\n`);
       expect(await machine.must("! command -v node nodejs npm git")).toBe("");
     }

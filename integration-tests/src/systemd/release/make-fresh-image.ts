@@ -10,7 +10,7 @@ import type { PackageManager } from "./fresh-image.ts";
 
 const APT = "apt-get -qqy -o Dpkg::Use-Pty=0";
 const SERVER = "systemd-sysv dbus ifupdown iproute2 procps kmod ca-certificates";
-const MIRRORED = "resource-agents psmisc e2fsprogs nginx-light curl unattended-upgrades";
+const MIRRORED = "resource-agents psmisc e2fsprogs nginx-light haproxy curl unattended-upgrades";
 
 const { manager, place } = JSON.parse(process.argv[2] ?? "") as {
   manager: PackageManager;

@@ -17,6 +17,17 @@ export function publishedSteps(page: string, title?: string): readonly GuideStep
     );
 }
 
+export function repositorySteps(): readonly GuideStep[] {
+  return publishedSteps("docs/install.md", "Add the apt repository");
+}
+
+/** Returns the steps of the tutorial's sections whose number `isWanted`. */
+export function tutorialSteps(isWanted: (number: number) => boolean): readonly GuideStep[] {
+  return sectionsOf("docs/getting-started.md")
+    .filter(({ title }) => isWanted(Number.parseInt(title, 10)))
+    .flatMap(({ steps }) => steps);
+}
+
 export function publishedCommands(page: string, title: string): readonly string[] {
   return publishedSteps(page, title).flatMap((step) =>
     step.kind === "command" ? [step.command] : [],
