@@ -17,8 +17,12 @@ let mailServer: MailSink;
 /** The last event before the power cut. */
 let beforeCut: EventPosition;
 
-/** Registers the tests. An earlier `beforeAll` must start the rack. */
-export function followTutorial(steps: readonly GuideStep[], startedRack: () => PduRack): void {
+/** Registers the tests. An earlier `beforeAll` must start the rack. `successor` replaces node2. */
+export function followTutorial(
+  steps: readonly GuideStep[],
+  startedRack: () => PduRack,
+  successor = "node3",
+): void {
   beforeAll(async () => {
     rack = startedRack();
     ({ cluster } = rack);
@@ -51,9 +55,9 @@ export function followTutorial(steps: readonly GuideStep[], startedRack: () => P
       .toEqual([
         "node.lost node2",
         "fencing.succeeded node2",
-        "resource.started node3 address",
-        "resource.started node3 disk",
-        "resource.started node3 server",
+        `resource.started ${successor} address`,
+        `resource.started ${successor} disk`,
+        `resource.started ${successor} server`,
       ]);
   });
 }

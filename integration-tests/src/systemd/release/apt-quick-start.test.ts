@@ -1,5 +1,6 @@
 /** A new user follows docs/quick-start.md, and then the tutorial on the same machines. */
 import { describe, expect, test } from "vitest";
+import type { GuideStep } from "../../testbed/guide-steps.ts";
 import { STEP_MS } from "../docs-page-runner.ts";
 import { followPage } from "../follow-page.ts";
 import { followTutorial } from "../follow-tutorial.ts";
@@ -30,9 +31,16 @@ describe.runIf(HAS_FRESH_RACK)("the quick start", { timeout: STEP_MS }, () => {
   });
 
   describe("and then the tutorial", () => {
-    followTutorial(
-      tutorialSteps((number) => !SKIPPED.includes(number)),
-      rack,
-    );
+    const steps = tutorialSteps((number) => !SKIPPED.includes(number));
+    followTutorial(steps.map(withNode1AsSuccessor), rack, "node1");
   });
 });
+
+/** Here the group is older than the fence device, so it is placed first, and node1 wins the tie. */
+function withNode1AsSuccessor(step: GuideStep): GuideStep {
+  if (step.kind !== "command") return step;
+  const want = step.want
+    .replaceAll(/(Started|runs on|->) node3/g, "$1 node1")
+    .replace(/because node3 runs .*/, "because ...");
+  return { ...step, want };
+}
