@@ -10,13 +10,15 @@ import { findNatsServer, installedNatsServers } from "@quorate/fixtures/nats-ser
 import { bundlePrograms, installation, isCheckout } from "@quorate/fixtures/installation";
 
 const NEEDED_FOR_NAMESPACES = ["unshare", "nsenter", "ip", "losetup", "mkfs.ext4", "mount"];
+const PROBE_TIMEOUT_MS = 30_000;
 
 const args = process.argv.slice(2);
 bundlePrograms();
 // A browser could not reach a console inside the private network of the namespaces
 const needsLoopback = args.includes("--no-root") || args.includes("--console");
 const natsServer = await chooseNatsServer();
-const namespaces = process.getuid?.() === 0 && !needsLoopback && hasNamespaceTools();
+const namespaces =
+  process.getuid?.() === 0 && !needsLoopback && hasNamespaceTools() && hasKernelAccess();
 const program = [
   process.execPath,
   ...process.execArgv,
@@ -52,4 +54,12 @@ function hasNamespaceTools(): boolean {
   if (missing.length > 0)
     process.stderr.write(`Not found: ${missing.join(", ")}. The demo runs without namespaces.\n`);
   return missing.length === 0;
+}
+
+/** In a container, even root may lack namespaces or loop devices. */
+function hasKernelAccess(): boolean {
+  const probe = ["--net", "--mount", "losetup", "--find"];
+  if (spawnSync("unshare", probe, { timeout: PROBE_TIMEOUT_MS }).status === 0) return true;
+  process.stderr.write("Namespaces or loop devices are unavailable. The demo runs without them.\n");
+  return false;
 }
