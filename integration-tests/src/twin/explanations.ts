@@ -111,6 +111,16 @@ export const EXPLANATIONS: readonly Explanation[] = [
     ],
   },
   {
+    id: "migration-spares",
+    // The resource stays on its source, and the second attempt succeeds
+    scenarios: /^migrate-to-fails$/,
+    lines: [
+      /only Pacemaker: (call a start on node2|alert to all: resource node2 a (stop|start) 0 0 0)$/,
+      /only Quorate: call a (migrate_to on node1|migrate_from on node2)$/,
+      /only Quorate: alert to all: resource node2 a migrate_from 0 0 0$/,
+    ],
+  },
+  {
     id: "failed-start",
     scenarios: /^start-on-fail-block$/,
     lines: [/only \w+: resource a: (Started|Unknown) node1 blocked failed unmanaged$/],
