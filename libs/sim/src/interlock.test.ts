@@ -325,6 +325,8 @@ describe.each([
       inTurn(site, () =>
         site.modify("resources", pairs("instance_attributes", "disk-p", { size: 1 })),
       );
+      // The migration is completed first
+      site.run(4_000);
       expect([site.offs, site.on("app")]).toEqual([[], ["n2"]]);
     },
   );

@@ -61,6 +61,19 @@ describe("a migration that has begun", () => {
     expect(site.changes(0)).toEqual(["migrate_to vm@n1", "stop other@n3", "start other@n3"]);
   });
 
+  test("ends with a start if the wish is withdrawn, and the target reboots with the guest", () => {
+    const site = hosts();
+    site.takesMs = ({ task }) => (task === "migrate_from" ? 8_000 : 50);
+    moveToN2(site);
+    site.run(1_000);
+    site.modify("constraints", prefer("vm", "n2", 10));
+    site.run(1_000);
+    site.node("n2").powerOff();
+    site.node("n2").powerOn();
+    site.run(15_000);
+    expect(site.on("vm")).toEqual(["n1"]);
+  });
+
   test("leaves the guest on its target if the source is lost after migrate_to", () => {
     const site = hosts();
     site.takesMs = ({ task }) => (task === "migrate_from" ? 8_000 : 50);

@@ -49,6 +49,14 @@ export function leftoverDeletions({ cib, deletions }: Replica): string[] {
   );
 }
 
+/** So is one whose probes are rejected, after a rejoin has erased the record of that failure. */
+export function leftoverRejections({ deletions, notes }: Replica): string[] {
+  const deleted = new Set(deletions.flatMap(({ primitives }) => primitives.map(({ id }) => id)));
+  return [...notes.doubtful.values()]
+    .filter(({ resource, blocks }) => deleted.has(resource) && blocks === "rejection")
+    .map(({ resource, node }) => `confirm-stopped ${resource} ${node}`);
+}
+
 function undoingsOf(element: XmlElement): readonly string[] {
   const { name, attributes } = element;
   if (attributes["name"] === "maintenance-mode" && attributes["value"] === "true")

@@ -13,7 +13,12 @@ import type { World } from "../world.ts";
 import { isShuttingDown } from "./cluster-steps.ts";
 import type { OutageJudge } from "./judge/outage-judge.ts";
 import { SiteJudge } from "./judge/site-judge.ts";
-import { leftoverDeletions, leftoverFailures, leftoverSettings } from "./leftovers.ts";
+import {
+  leftoverDeletions,
+  leftoverFailures,
+  leftoverRejections,
+  leftoverSettings,
+} from "./leftovers.ts";
 import { LyingScheduler } from "./lying-scheduler.ts";
 import { ManualWork } from "./manual-work.ts";
 import { NodeExchange } from "./node-exchange.ts";
@@ -277,7 +282,8 @@ export class SiteWorkload implements Workload {
     const primitives = new Set(cleansUp ? this.judge.rules.primitives.keys() : []);
     const lines = [...leftoverSettings(replica), ...leftoverFailures(replica, primitives)];
     lines.push(...this.#disks.leftovers(configurationOf(replica.cib.root)));
-    if (isImpatient) lines.push(...leftoverDeletions(replica));
+    if (isImpatient)
+      lines.push(...new Set([...leftoverDeletions(replica), ...leftoverRejections(replica)]));
     return lines.filter((line) => this.#ownsNodes || !line.startsWith("node-start"));
   }
 

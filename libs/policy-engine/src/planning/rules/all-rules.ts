@@ -2,6 +2,7 @@
 import { pinsWithoutProvider } from "./absent-providers.ts";
 import {
   awaitLostEnds,
+  awaitUnknownTargets,
   pinsUntilFollowed,
   completeMigrations,
   pinsOfSurvivors,
@@ -72,6 +73,7 @@ export const GRAPH_RULES: readonly GraphRule[] = [
   markStopsBesideUsers,
   completeMigrations,
   awaitLostEnds,
+  awaitUnknownTargets,
   followFailedMigrations,
   searchVanishedGuests,
   limitLastMigrations,

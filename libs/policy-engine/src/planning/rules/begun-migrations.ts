@@ -4,6 +4,7 @@
  */
 import { INTERIM_META, type Interim, changesState, isProbe } from "@quorate/executor";
 import { usesOf } from "@quorate/interlock";
+import { lastOperationOf, resourceHistory } from "@quorate/replica";
 import {
   type Node,
   type Resource,
@@ -87,6 +88,21 @@ export function awaitLostEnds({ actions }: Graph, draft: Draft): Ruling {
     .filter(({ task, intervalMs }) => task === "monitor" && intervalMs > 0)
     .filter((monitor) => all.some(({ resource }) => resource === monitor.resource));
   return { marks, holds: [{ reason: "an end of its migration is lost", skipped }] };
+}
+
+/** Until a rebooted target has been probed, the scheduler takes the guest to run on its source. */
+export function awaitUnknownTargets({ actions }: Graph, { cib, decision }: Draft): Ruling {
+  const { byId } = workingStateOf(decision);
+  const isTarget = ({ resource, node }: Place): boolean =>
+    (byId.get(resource)?.runningOn ?? []).some(({ name }) => {
+      const history = resourceHistory(cib, name, resource);
+      const last = history === null ? undefined : lastOperationOf(history)?.attributes;
+      return last?.["operation"] === "migrate_to" && last["migrate_target"] === node;
+    });
+  const probes = actions
+    .filter(isOperation)
+    .filter((one) => isProbe(one) && byId.get(one.resource)?.settings.allowMigrate === true);
+  return { marks: probes.filter(isTarget).map(({ id }) => ({ action: id, meta: INTERIM })) };
 }
 
 function survivors({ facts, unrestricted }: Draft): readonly (Place & { readonly lost: string })[] {
