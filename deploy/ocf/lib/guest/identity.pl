@@ -10,6 +10,10 @@ sub resource_id {
     return ($ENV{OCF_RESOURCE_INSTANCE} // 'default') =~ s{/}{_}gr;
 }
 
+sub primitive_id {
+    return resource_id() =~ s/:\d+\z//r;
+}
+
 sub own_key {
     return key_of(parameter('config'));
 }
@@ -44,7 +48,8 @@ sub known_guests {
 # belongs to no other resource may be this one. Returns that doubt as a text, or undef.
 sub identity_doubt {
     return undef if my @known = known_guests();
-    my %is_other = map { $_->{name} => 1 } all_records();
+    # This resource may have a record under its former `config`
+    my %is_other = map { $_->{name} => 1 } grep { $_->{resource} ne primitive_id() } all_records();
     my @names = sort grep { !$is_other{$_} } map { $_->{name} } map { qemu_process($_) // () }
         map { (slurp("$STATUS_DIRECTORY/$_") // '') =~ /^(\d+)/ }
         grep { /\.pid\z/ } names_in($STATUS_DIRECTORY);
@@ -130,7 +135,7 @@ sub record_guest {
     my ($guest) = @_;
     # Somebody may run the agent by hand
     return if manager_says('on_node') eq '' || !$ENV{OCF_RESOURCE_INSTANCE};
-    my $resource = resource_id() =~ s/:\d+\z//r;
+    my $resource = primitive_id();
     my $text = format_record({ %$guest, resource => $resource, node => manager_says('on_node') });
     store("$RUN/" . own_key(), $text) or log_line("$RUN: $!");
     store("$LASTING/" . own_key(), $text, 1) or log_line("$LASTING: $!");

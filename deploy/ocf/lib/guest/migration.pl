@@ -69,7 +69,9 @@ sub arrival_for {
     my ($state, @options) = @_;
     die "an earlier migration has left the guest paused\n" if is_left_paused($state);
     return 'running' if grep { $_ eq '--postcopy' } @options;
-    return $state =~ /^paused/ || grep({ $_ eq '--suspend' } @options) ? 'paused' : 'resume';
+    # libvirt ends the pause of such a job itself, and the migration waits for that
+    my $stays_paused = $state =~ /^paused(?! \((?:creating snapshot|saving|dumping)\))/;
+    return $stays_paused || grep({ $_ eq '--suspend' } @options) ? 'paused' : 'resume';
 }
 
 sub transfer {

@@ -50,12 +50,12 @@ async function launch(guest = name, id = uuid) {
   return child;
 }
 
-async function agent(action, settings = {}) {
+async function agent(action, settings = {}, resource = "vm") {
   const given = { config, CRM_meta_on_node: "n1", CRM_meta_timeout: "60000", ...settings };
   const env = {
     ...environment(),
     HA_RSCTMP: join(root, "agents"),
-    OCF_RESOURCE_INSTANCE: "vm",
+    OCF_RESOURCE_INSTANCE: resource,
     ...Object.fromEntries(Object.entries(given).map(([key, text]) => [`OCF_RESKEY_${key}`, text])),
   };
   const child = spawn(join(OCF, "quorate/VirtualDomain"), [action], { env });
@@ -232,8 +232,17 @@ test("a host that has never read the file does not take an unknown guest for sto
   expect(await codes()).toEqual([202, 201]);
   expect((await agent("monitor")).reason).toMatch(/No such file.*may be this one/);
   // It turns out to be another resource's guest
-  await agent("monitor", { config: elsewhere });
+  await agent("monitor", { config: elsewhere }, "other");
   expect([await codes(), qemu.signalCode]).toEqual([[7, 0], null]);
+});
+
+test("a guest is not taken for stopped when its config changes to a missing file", async () => {
+  const qemu = await launch();
+  fs.writeFileSync(join(root, `run/libvirt/qemu/${name}.pid`), String(qemu.pid));
+  await agent("monitor");
+  const moved = { config: join(root, "moved.xml") };
+  const codes = [(await agent("monitor", moved)).code, (await agent("stop", moved)).code];
+  expect(codes).toEqual([202, 201]);
 });
 
 /** Leaves one end of a migration as libvirt shows it. Returns a reader of the changing commands. */
@@ -311,4 +320,23 @@ test("a migration ends with its agent, because nobody else would resume the gues
   expect((await agent("migrate_to", { CRM_meta_migrate_target: "n2" })).code).toBe(null);
   const pid = fs.readFileSync(join(root, "pid"), "utf8").trim();
   await expect.poll(() => fs.existsSync(`/proc/${pid}/exe`), { timeout: 10_000 }).toBe(false);
+});
+
+test.each([
+  ["creating snapshot", "resume"],
+  ["saving", "resume"],
+  ["dumping", "resume"],
+  ["user", "paused"],
+])("a migration that begins in a pause (%s) has the arrival %s", async (reason, arrival) => {
+  await launch();
+  program(
+    "virsh",
+    `case $4 in
+    --keepalive-interval) printf 'virsh # '; read line ;;
+    metadata) echo "$@" >${root}/mark ;;
+    domstate) echo 'paused (${reason})' ;;
+    esac`,
+  );
+  expect(await agent("migrate_to", { CRM_meta_migrate_target: "n2" })).toEqual({ code: 0 });
+  expect(fs.readFileSync(join(root, "mark"), "utf8")).toContain(`arrival="${arrival}"`);
 });
