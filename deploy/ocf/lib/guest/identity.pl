@@ -54,7 +54,8 @@ sub identity_doubt {
         map { (slurp("$STATUS_DIRECTORY/$_") // '') =~ /^(\d+)/ }
         grep { /\.pid\z/ } names_in($STATUS_DIRECTORY);
     return undef if !@names;
-    return definition()->{error} . ", so the running guest $names[0] may be this one";
+    return definition()->{error} . ", so the running guest $names[0] may be this one: "
+        . 'correct config, or provide the file and clean up';
 }
 
 # Returns the names under which the guest may run here: the file may be gone, or edited.

@@ -79,7 +79,8 @@ sub transfer {
     my $abort_at_ms = uptime_ms() + left_ms() - least($ABORT_MS, left_ms() / 3);
     my ($cause, $cancel_at_ms);
     my $is_cancelled = sub {
-        return uptime_ms() > $cancel_at_ms if $cause;
+        # Once the source exits, the abort has come too late, and only virsh knows the outcome
+        return uptime_ms() > $cancel_at_ms && defined qemu_process($guest->{pid}) if $cause;
         $cause = 'it has not ended within the timeout of migrate_to' if uptime_ms() > $abort_at_ms;
         $cause = 'libvirt there no longer answers' if is_disconnected($session);
         return 0 if !$cause;
