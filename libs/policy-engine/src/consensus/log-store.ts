@@ -151,20 +151,22 @@ export class LogStore {
   }
 
   /**
-   * Stores a local snapshot. `isStored` is false if the disk is full or a newer snapshot exists.
+   * Stores a local snapshot. `isStored` is false if the disk is full, a newer snapshot exists, or a
+   * leader's snapshot is installed meanwhile.
    */
   keep(snapshot: Snapshot, onKept: (failure: unknown, isStored: boolean) => void): void {
     const next = headOf(snapshot);
-    const isNewer = (): boolean => !this.#isClosed && next.index > this.#head.index;
-    if (!isNewer() || !this.#records.hasRoom(snapshot.data.byteLength)) return onKept(null, false);
+    const before = this.#head;
+    const isNewer = next.index > before.index;
+    if (!isNewer || this.#isClosed || !this.#records.hasRoom(snapshot.data.byteLength))
+      return onKept(null, false);
     const parts = partsOf(snapshot);
     const writeOn = (failure: unknown): void => {
       if (failure !== null) return onKept(failure, false);
+      // Even an older snapshot from a leader wins, because it repairs the state that this one holds
+      if (this.#isClosed || this.#head !== before) return onKept(null, false);
       const part = parts.shift();
-      if (part !== undefined && !this.#isClosed) return this.#records.write([part], writeOn);
-      // A leader's snapshot may have been installed in the meantime
-      if (!isNewer()) return onKept(null, false);
-      const before = this.#head;
+      if (part !== undefined) return this.#records.write([part], writeOn);
       this.#head = next;
       const batch = [this.#headRecord(next), ...removedParts(before)];
       this.#records.write(batch, (refused) => onKept(refused, refused === null));

@@ -91,6 +91,15 @@ test("discards a snapshot if the leader's snapshot arrives while it is being wri
   expect(await seen()).toBe("20 of 600000 x 20: ");
 });
 
+test.each([4, 6])("a repair at entry %i outlasts a diverged snapshot in progress", async (at) => {
+  await log.save({ ...NOTHING, append: entries(1, 7) });
+  const kept = log.keep({ ...snapshotOf(99), index: 6 });
+  await log.save({ ...NOTHING, install: snapshotOf(at), append: entries(at + 1, 7) });
+  const isStored = await kept;
+  const { snapshot } = await reopen();
+  expect([isStored, snapshot?.index, [...new Set(snapshot?.data)]]).toEqual([false, at, [at]]);
+});
+
 test("removes a partly written snapshot at the next start", async () => {
   await log.save({ ...NOTHING, append: entries(1, 6) });
   await log.keep(snapshotOf(4));
