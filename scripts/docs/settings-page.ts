@@ -42,7 +42,8 @@ const MEANINGS: Readonly<Record<string, string>> = {
   "policyEngine.initialDeadTimeMs":
     "How long a starting cluster waits for nodes that it has not seen",
   "policyEngine.initialCib": "The CIB of a new cluster; read only at bootstrap",
-  "executor.parallelMax": "The most agents that run at once on this node",
+  "executor.parallelMax":
+    "The most agents that run at once on this node. Starts and probes leave an eighth free",
   "executor.membershipLossMs": "Silence of membership after which the executor assumes no quorum",
   "executor.shutdownDeadlineMs": "When the executor stops, agents get half of this time to finish",
   "fencing.rehearsalMinutes": "Interval of the DC's fence device check; 0 disables it",

@@ -7,6 +7,7 @@
  * - At most `parallelMax` runs are active in total. Paused runs do not count.
  */
 import type { MonotonicMs, ResourceId, WallMs } from "@quorate/core";
+import { isProbe } from "./history.ts";
 import type { Operation } from "./types.ts";
 
 /** A queued command. */
@@ -42,6 +43,8 @@ interface ResourceQueue {
 /** Maximum number of queued commands per resource. The DC rarely sends more than two at once. */
 const WAITING_MAX = 32;
 const WAITING_TOTAL_MAX = 1_024;
+/** Starts and probes leave one slot in this many free, so that hung ones block no stop or monitor. */
+const RESERVE_EVERY = 8;
 /** A run that has lasted this long is not expected to end soon. */
 const SLOW_RUN_MS = 1_000;
 
@@ -107,9 +110,13 @@ export class ResourceQueues {
    */
   takeNext(): Job | null {
     if (!this.hasFreeSlot(false)) return null;
+    const starts = this.runs().filter((run) => isStartOrProbe(run) && !this.#isPaused(run));
+    const mayStart =
+      starts.length < this.#parallelMax - Math.floor(this.#parallelMax / RESERVE_EVERY);
     let first: ResourceQueue | null = null;
     for (const queue of this.#queues.values()) {
       if (queue.run !== null || queue.blockedBy !== null || queue.waiting.length === 0) continue;
+      if (!mayStart && isStartOrProbe(queue.waiting[0]!.job)) continue;
       if (first === null || queue.waiting[0]!.ordinal < first.waiting[0]!.ordinal) first = queue;
     }
     const job = first?.waiting.shift()?.job ?? null;
@@ -211,6 +218,10 @@ export class ResourceQueues {
     )
       this.#queues.delete(resource);
   }
+}
+
+function isStartOrProbe({ operation }: Job | Run): boolean {
+  return operation.task === "start" || isProbe(operation);
 }
 
 export function isOverdue({ expiresAtMs }: Job, nowMs: MonotonicMs): boolean {
