@@ -298,7 +298,7 @@ const FOUND = [
   { mutation: "definitions-forgotten", seed: 19, want: /^site: under a user/ },
   { mutation: "maintenance-not-probed", seed: 23, want: /^site: one copy too many/ },
   { mutation: "former-holder-not-stopped", seed: 29, want: /before the stop of its former holder/ },
-  { mutation: "spare-stop-fences", seed: 13, want: /^site: a healthy node .*, a spare$/ },
+  { mutation: "spare-stop-fences", seed: 142, want: /^site: a healthy node .*, a spare$/ },
   { mutation: "possible-copy-wins", seed: 42, want: /^site: the end of a maintenance caused/ },
   { mutation: "removal-unchecked", seed: 83, want: /^site: one promotion too many/ },
   { mutation: "stopped-node-fenced", seed: 37, want: /^site: a healthy node is switched off/ },
