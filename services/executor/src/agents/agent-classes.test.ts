@@ -267,7 +267,7 @@ describe("classes lsb and service", () => {
   test("a script that failed while systemd re-executed itself is run again", async () => {
     const systemctl = script(
       join(dir, "systemctl"),
-      `printf 'Id=%s\\nActiveState=active\\n\\n' "$4" "$5"`,
+      `printf 'Id=%s\\nActiveState=active\\n\\n' "$4" "$5" "$6"`,
     );
     const bootedMark = join(dir, "run-systemd/system");
     mkdirSync(bootedMark, { recursive: true });
@@ -286,7 +286,7 @@ describe("classes lsb and service", () => {
     const systemctl = script(
       join(dir, "systemctl"),
       `[ -e ${started} ] && state=active || state=activating; touch ${started}
-      printf 'Id=%s\\nActiveState=%s\\n\\n' "$4" $state "$5" inactive`,
+      printf 'Id=%s\\nActiveState=%s\\n\\n' "$4" $state "$5" inactive "$6" inactive`,
     );
     const { lsb } = createInitRunners({ scripts: join(dir, "init.d"), systemctl, bootedMark });
     script(join(dir, "init.d/slow"), `[ -e ${started} ] || exit 3`);
@@ -297,7 +297,7 @@ describe("classes lsb and service", () => {
   test("class service prefers the init script", async () => {
     const systemctl = script(
       join(dir, "systemctl"),
-      `printf 'Id=%s\\nActiveState=active\\n\\n' "$4" "$5"`,
+      `printf 'Id=%s\\nActiveState=active\\n\\n' "$4" "$5" "$6"`,
     );
     script(join(dir, "init.d/both"), "exit 6");
     const { service } = createInitRunners({ ...withoutSystemd(), systemctl });
