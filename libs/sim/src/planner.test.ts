@@ -384,3 +384,23 @@ describe("a copy whose restart for a new parameter is held", () => {
     expect(site.calls.findLast(({ resource }) => resource === "db")!.parameters["size"]).toBe("1");
   });
 });
+
+test("a removed order still covers a user that was started by hand in maintenance", () => {
+  const site = settled(
+    primitive("db") + primitive("slow") + primitive("app", { maintenance: true }),
+    order("db", "app") + order("db", "slow") + prefer("db", "n1", 100),
+  );
+  site.takesMs = ({ resource, task }) => (resource === "slow" && task === "stop" ? 5_000 : 50);
+  site.node("n1").agents.active.add("app");
+  const xml = serializeXml(configurationOf(site.dc!.engine!.replica.cib.root))
+    .replace(/<rsc_order id="o-db-app"[^>]*>/, "")
+    .replace('score="100"', 'score="-INFINITY"');
+  site.send({ kind: "cib", operation: { kind: "replace", section: "configuration", xml } });
+  site.run(1_000);
+  site.meta("app", { maintenance: false });
+  site.run(10_000);
+  expect(site.changes(30_000).filter((one) => /^stop (app|db)/.test(one))).toEqual([
+    "stop app@n1",
+    "stop db@n1",
+  ]);
+});

@@ -2,6 +2,7 @@
 import { type Cib, type XmlElement, configurationOf } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import type { HolderLedger } from "./holder-ledger.ts";
+import { maintenanceSettings } from "./maintenance-settings.ts";
 import { keepsAllOrders } from "./order-changes.ts";
 import { type LinkEnd, type OrderLink, orderLinks } from "./order-links.ts";
 import { type ResourceIndex, resourceIndex } from "./resource-index.ts";
@@ -54,6 +55,10 @@ export function untiedOrders(before: Cib, replica: ChangedState): readonly Untie
   const { elementOf } = resourceIndex(replica);
   const isActive = (id: ResourceId): boolean =>
     ledger.holders.has(id) && elementOf.get(id)?.name === "primitive";
+  // A user in maintenance may have been started by hand, which only a later probe shows
+  const unwatched = maintenanceSettings(configurationOf(before.root)).primitives;
+  const mayRun = (id: ResourceId): boolean =>
+    isActive(id) || (unwatched.has(id) && elementOf.get(id)?.name === "primitive");
   const { topOf } = resourceIndex({ cib: before, index: null });
   // A group serves while its last member does
   const alternativesOf = (id: ResourceId, { kind, providers: { ids } }: OrderLink): ResourceId[] =>
@@ -81,7 +86,7 @@ export function untiedOrders(before: Cib, replica: ChangedState): readonly Untie
         alternatives: alternativesOf(provider, link),
       })),
     ].flatMap((one) => {
-      const users = one.users.filter((id) => id !== provider && isActive(id));
+      const users = one.users.filter((id) => id !== provider && mayRun(id));
       return users.length === 0 ? [] : { provider, role, ...one, users };
     });
     // The users that remain are listed too, so that the interlock can tell them from new ones
