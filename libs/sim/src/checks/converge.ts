@@ -134,7 +134,7 @@ function clearFailures(world: World): void {
   if (!keepsFailures(world.options) || root === undefined) return;
   const status = serializeXml(child(root, "status")!);
   const failed = [
-    ...status.matchAll(/"(?:fail-count-(g\d-\w+)#|(g\d-[a-z]+)_last_failure_0")/g),
+    ...status.matchAll(/"(?:fail-count-(g\d+-\w+)#|(g\d+-[a-z]+)_last_failure_0")/g),
   ].map(([, counted, listed]) => (counted ?? listed)!);
   for (const resource of new Set(failed)) {
     world.note(`an operator clears the failures of ${resource}`);
