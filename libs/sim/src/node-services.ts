@@ -88,7 +88,9 @@ export class NodeServices {
   }
 
   get hasDaemonFault(): boolean {
-    if (this.#supervisor === null || this.#supervisor.isSuspended) return false;
+    if (this.#supervisor === null) return false;
+    // A standstill is a silence, unless the end of an earlier hang has resumed the heartbeats
+    if (this.#supervisor.isSuspended) return this.membership?.process.isSuspended === false;
     return this.#killed.size > 0 || this.processes.some((process) => process.isSuspended);
   }
 
