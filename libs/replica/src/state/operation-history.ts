@@ -14,6 +14,7 @@ import {
 import {
   FAILED_MIGRATION_LEVEL,
   FEATURE_LEVEL,
+  MANUAL_WORK_LEVEL,
   RELOAD_LEVEL,
   UNVERIFIED_LEVEL,
 } from "@quorate/core";
@@ -26,7 +27,12 @@ import {
   isReload,
 } from "@quorate/executor";
 import { operationDigest } from "@quorate/ocf";
-import { inconclusiveProbe, isPresumedAfter, verifiedBy } from "./unverified-history.ts";
+import {
+  inconclusiveProbe,
+  isPresumedAfter,
+  verifiedBy,
+  withoutEndedMonitors,
+} from "./unverified-history.ts";
 
 export const FEATURE_SET = "3.19.0";
 
@@ -86,7 +92,11 @@ export function recordResult(
     return withFailedDeparture(verifiedBy(base, result), result);
   if (isProbe(operation) && isPresumedAfter(base, operation.transitionKey)) return base;
   const probe = inconclusiveProbe(base, result);
-  if (probe === null) return withEntry(verifiedBy(base, result), result, failed);
+  if (probe === null) {
+    const isPruned = isProbe(operation) && featureLevel >= MANUAL_WORK_LEVEL;
+    const kept = isPruned ? withoutEndedMonitors(base) : base;
+    return withEntry(verifiedBy(kept, result), result, failed);
+  }
   const failure = operationElement(probe, `${operation.resource}_last_failure_0`);
   return { ...base, children: [...base.children.filter((op) => !isLastFailure(op)), failure] };
 }

@@ -153,6 +153,18 @@ export function withoutFailures(history: XmlElement): XmlElement {
   return { ...history, children: [state, ...agreeing] };
 }
 
+/**
+ * A state change ends the recurring operations, but only its own entry shows that. Call this before
+ * a probe replaces that entry, or they would seem to run again.
+ */
+export function withoutEndedMonitors(history: XmlElement): XmlElement {
+  const last = lastOperationOf(history);
+  if (last === undefined || !changesState(attribute(last, "operation") ?? "")) return history;
+  const hasEnded = (entry: XmlElement): boolean =>
+    isMonitorEntry(history, entry) && callIdOf(entry) < callIdOf(last);
+  return { ...history, children: history.children.filter((entry) => !hasEnded(entry)) };
+}
+
 export function withoutRecurring(history: XmlElement): XmlElement {
   const children = history.children.filter((entry) => !isMonitorEntry(history, entry));
   return { ...history, children };
