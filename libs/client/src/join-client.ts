@@ -53,11 +53,15 @@ export interface EntryRequest {
   readonly hasStore: boolean;
   readonly replaces: boolean;
   readonly witness: boolean;
+  /** True if the caller repeats the call after an answer with `awaited`. */
+  readonly mayWait?: boolean;
 }
 
 export interface Entry {
   readonly clusterKey: string;
   readonly network: string;
+  /** The nodes whose joins must end first. If there are any, the other fields are empty. */
+  readonly awaited: readonly NodeName[];
 }
 
 const INSPECT_MS = 60_000;
@@ -80,8 +84,8 @@ export function connectToJoin(address: string, authority: string): JoinClient {
       }
       return preflightReportFromProto(report);
     },
-    enterCluster({ links, ...request }) {
-      const asked = { ...request, links: new Map(Object.entries(links)) };
+    enterCluster({ links, mayWait = false, ...request }) {
+      const asked = { ...request, mayWait, links: new Map(Object.entries(links)) };
       return unaryCall(client, "enter", asked, CHANGE_MS, "join");
     },
     async admitNode(request) {

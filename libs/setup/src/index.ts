@@ -91,4 +91,8 @@ export {
 export { PACEMAKER_DIFFERENCES, differencesConcerning } from "./takeover/pacemaker-differences.ts";
 export { WITH_OUTAGE, takeoverObstacles, undoObstacles } from "./takeover/handover-obstacles.ts";
 export type { Obstacle } from "./takeover/handover-obstacles.ts";
-export { type JetStreamReport, jetStreamMembership } from "./jetstream-membership.ts";
+export {
+  type JetStreamReport,
+  jetStreamMembership,
+  unjoinedServers,
+} from "./jetstream-membership.ts";

@@ -65,3 +65,10 @@ export function jetStreamMembership(
     reportAfterChecks: reports.length * TURN_CHECKS,
   };
 }
+
+/** Returns the reporting servers from which no leader has had a Raft message. */
+export function unjoinedServers(reports: readonly JetStreamReport[]): readonly string[] {
+  const leader = reports.find((report) => report.leader === report.server);
+  const joined = [leader?.server, ...(leader?.followers ?? []).map(({ server }) => server)];
+  return reports.map(({ server }) => server).filter((server) => !joined.includes(server));
+}

@@ -69,6 +69,7 @@ function serve({
     },
     ring: { ring: { key: KEY, former: null } },
     preflight: { needs: () => ({ nodes: [] }) },
+    askServers: async () => [],
     clock: { wallMs: () => NOW_MS },
     log: silentLogger,
   } as unknown as JoinParts;

@@ -38,10 +38,11 @@ import {
 } from "@quorate/wire";
 import type { Preflight } from "../node/preflight.ts";
 import { createJoinTokenGuard } from "./join-token-guard.ts";
+import { type JoinTurnParts, JoinTurns } from "./join-turns.ts";
 import { submitDocument } from "./document-changes.ts";
 import type { Requests } from "./submit-to-log.ts";
 
-export interface JoinParts {
+export interface JoinParts extends Pick<JoinTurnParts, "askServers"> {
   readonly config: Pick<QuorateConfig, "cluster" | "node">;
   readonly engine: Pick<Engine, "replica" | "electorate" | "report">;
   readonly requests: Requests;
@@ -57,8 +58,10 @@ export function createJoinService(parts: JoinParts): {
   readonly definition: typeof JoinServiceService;
   readonly implementation: JoinServiceServer;
 } {
-  const { config, engine, requests, ring, preflight, clock, log } = parts;
+  const { config, engine, requests, ring, preflight, askServers, clock, log } = parts;
   const tokens = createJoinTokenGuard(parts);
+  const listed = (): readonly NodeName[] => network().network.nodes.map(({ name }) => name);
+  const turns = new JoinTurns({ listed, members, askServers });
 
   function network(): { readonly version: number; readonly network: ClusterNetwork } {
     const kept = engine.replica.documents.get(DOCUMENT);
@@ -108,15 +111,18 @@ export function createJoinService(parts: JoinParts): {
 
   async function enter(request: EnterRequestProto): Promise<EnterResponseProto> {
     await tokens.check(request.token);
-    const { token, links, ...asked } = request;
+    const { token, links, mayWait, ...asked } = request;
     const { node, address } = asked;
     const entrant = { ...asked, links: Object.fromEntries(links) };
     // Validate first, so that a refused machine does not use up a single-use token
     networkWith(entrant, network().network);
-    await tokens.use(token, node);
-    const text = await place(entrant);
+    const turn = await turns.take({ node, mayWait }, async () => {
+      await tokens.use(token, node);
+      return place(entrant);
+    });
+    if ("awaited" in turn) return { clusterKey: "", network: "", awaited: [...turn.awaited] };
     log.info({ node, address }, "sent the cluster key to a joining machine");
-    return { clusterKey: commonKeyOf(ring.ring), network: text };
+    return { clusterKey: commonKeyOf(ring.ring), network: turn.entry, awaited: [] };
   }
 
   /** @throws QuorateError QUORATE_EXISTS if the name or address is taken. */

@@ -22,6 +22,7 @@ export interface BusConnection {
   readonly busConfig: BusConfigSync | null;
   readonly busState: () => BusState;
   readonly jetStreamFault: () => JetStreamFault | null;
+  readonly askServers: () => ReturnType<typeof askJetStreamServers>;
 }
 
 export async function connectBus(
@@ -68,14 +69,17 @@ export async function connectBus(
   });
   // An administrator's own nats-server may run without JetStream on purpose.
   const isManaged = config.secure && config.nats.user === "";
+  const askServers: BusConnection["askServers"] = () =>
+    askJetStreamServers({ server: ownServer(), paths });
   const watch = watchJetStream({
     node: config.node,
     probe: () => probeJetStream({ server: ownServer(), paths }),
-    askServers: () => askJetStreamServers({ server: ownServer(), paths }),
+    askServers,
     // A server that was started by hand could only be reloaded, which repairs nothing
     server: { take: askSystemd },
     clock,
     log,
   });
-  return { bus, ring, busConfig, busState, jetStreamFault: isManaged ? watch : () => null };
+  const jetStreamFault = isManaged ? watch : () => null;
+  return { bus, ring, busConfig, busState, jetStreamFault, askServers };
 }

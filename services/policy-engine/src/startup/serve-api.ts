@@ -64,7 +64,7 @@ import type { Requests } from "../calls/submit-to-log.ts";
 
 const CLOSE_DEADLINE_MS = 2_000;
 
-export interface ApiParts extends StartedTasks, Pick<BusConnection, "bus" | "ring"> {
+export interface ApiParts extends StartedTasks, Pick<BusConnection, "bus" | "ring" | "askServers"> {
   readonly loop: PolicyLoop;
   readonly requests: Requests;
   readonly decisions: Awaited<ReturnType<typeof openDecisionStore>>;
@@ -176,7 +176,9 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
         alerts,
         machines,
       ]),
-    publicServices: [createJoinService({ config, engine, requests, ring, preflight, clock, log })],
+    publicServices: [
+      createJoinService({ ...parts, ring, preflight, askServers: given.askServers }),
+    ],
     login,
     logins,
     clock,

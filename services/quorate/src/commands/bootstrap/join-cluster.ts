@@ -5,6 +5,7 @@ import { type ClusterNetwork, parseNetwork } from "@quorate/core";
 import { type TwoNodesStatus, isParticipating } from "@quorate/wire";
 import { accept } from "./create-cluster.ts";
 import type { BootstrapMachine } from "./bootstrap-machine.ts";
+import { enterInTurn } from "./enter-in-turn.ts";
 import { runJoinPreflight } from "./join-preflight.ts";
 import { type ExistingNode, findNode, writeNodeFiles } from "./node-files.ts";
 import { chooseAddress, chooseName, readLinks } from "./node-identity.ts";
@@ -74,7 +75,11 @@ export async function joinCluster(cli: Cli, joining: Joining): Promise<Joined> {
   }
   printProgress(`Joining the cluster ${cluster} as ${node} (${place.address})`);
   const hasStore = present?.hasStore ?? false;
-  const entry = await calls.enterCluster({ token, ...place, hasStore, replaces: replace, witness });
+  const request = { token, ...place, hasStore, replaces: replace, witness };
+  const entry = await enterInTurn(
+    (mayWait) => calls.enterCluster({ ...request, mayWait }),
+    (nodes) => printProgress(`Waiting for the join of ${nodes}`),
+  );
   const { clusterKey } = entry;
   await writeNodeFiles({ cluster, node, clusterKey, network: readNetwork(entry.network) });
   printProgress("Starting the services");
