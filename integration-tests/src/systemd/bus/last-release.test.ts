@@ -6,7 +6,6 @@ import {
   LIMIT_MS,
   NODES,
   POLL,
-  RESTART_BUS,
   ROLL_BACK,
   canInstall,
   cluster,
@@ -29,8 +28,10 @@ describe.runIf(canInstall(LAST_RELEASE))("the last release", { timeout: LIMIT_MS
 
   test("one node is upgraded and rolled back", async () => {
     await upgrade("node1");
-    await must("node1", `${ROLL_BACK} && ${RESTART_BUS}`);
+    await must("node1", ROLL_BACK);
     await expectAllEvents();
+    const log = await must("node1", "journalctl --unit quorate-nats-server");
+    expect(log).not.toContain("Failed to reload");
   });
 
   test.each(NODES)("%s is upgraded", upgrade);
