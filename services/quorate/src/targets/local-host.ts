@@ -40,6 +40,7 @@ import { fetchNodeEvidence } from "./node-evidence.ts";
 import { hasNode } from "./planned-by-command.ts";
 import { isRunByAgent } from "./run-by-agent.ts";
 import { warnOfHolds } from "./hold-warnings.ts";
+import { witnessesAmong } from "./witnesses.ts";
 
 /** With `validates`, the agents of a running cluster validate the parameters that have changed. */
 export function localHost(
@@ -49,19 +50,27 @@ export function localHost(
 ): ChangeHost {
   const { environment } = cli;
   const isLive = file === null;
+  let witnesses: readonly string[] = [];
   return {
     live: hasNode(client) ? liveCluster(client) : undefined,
-    read: (attempt) => fetchCib(client, { latest: attempt > 1 && isLive }),
+    async read(attempt) {
+      const cib = await fetchCib(client, { latest: attempt > 1 && isLive });
+      if (isLive) witnesses = await witnessesAmong(cli, cib.root);
+      return cib;
+    },
     factsOf: (cib) => factsOf(cli, cib),
     advise: async (definitions) => (await askAgents(environment, definitions)).advice,
-    fencingWarnings,
+    fencingWarnings: (root) => fencingWarnings(root, undefined, witnesses),
     conflicts: (change) => changeConflicts(change, environment.wallMs()),
     async review(before, { root: after, changes }, dryRun) {
       if (isLive) for (const { xml } of changes) requireLoadableSize(xml);
       const part = touchedPart({ before, after });
       const evidence = await fetchNodeEvidence(client, part);
       const change = { ...part, isLive, validates: validates && isLive, mayWrite: !dryRun };
-      const findings = await reviewChange(environment, { ...change, ...evidence });
+      const findings = await reviewChange(
+        { ...environment, witnesses },
+        { ...change, ...evidence },
+      );
       if (findings.some((one) => one.severity === "error" || one.mistake !== undefined))
         await refuseIfForbidden(client, after);
       return [...(isLive ? await unknownNodes(client, before, after) : []), ...findings];

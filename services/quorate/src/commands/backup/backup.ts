@@ -37,6 +37,7 @@ import { planRecipients, recipientsInstruction } from "./backup-recipients.ts";
 import { restoreStorageRecords, storageInstructions } from "./backup-storage.ts";
 import { fetchSharedSinks, nameOf } from "../notify/shared-recipients.ts";
 import { restored } from "./merge-backup.ts";
+import { checkWithWitnesses } from "../../targets/witnesses.ts";
 
 interface RestoreOptions {
   readonly dryRun?: boolean;
@@ -117,7 +118,7 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
   const { dryRun = false, force = false } = options;
   const name = file === "-" ? "standard input" : file;
   const text = await readInputFile(file, cli.environment);
-  const saved = readBackup(cli, name, text);
+  const saved = await readBackup(cli, name, text);
   const client = await cli.client();
   const status = await client.status();
   if (!force) requireSameCluster(name, text, status.cluster);
@@ -161,10 +162,12 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
  * Parses the backup, and prints any problems with their line numbers in the file.
  * @throws QuorateError QUORATE_CIB_INVALID
  */
-function readBackup(cli: Cli, name: string, text: string): Cib {
+async function readBackup(cli: Cli, name: string, text: string): Promise<Cib> {
   // The indentation is not sent
   requireLoadableSize(text.replaceAll(/\n\s*/g, ""));
-  const { cib, issues } = checkText(text, true);
+  const { cib, issues } = await checkWithWitnesses(cli, (witnesses) =>
+    checkText(text, true, { witnesses }),
+  );
   for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
   if (cib !== null && issues.every(({ severity }) => severity === "warning")) return cib;
   throw new QuorateError("QUORATE_CIB_INVALID", `${name} is not valid (${countText(issues)})`);

@@ -9,6 +9,7 @@ import { checkCib, checkRunningCib } from "@quorate/agent-discovery";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
 import { addCibHistoryCommands } from "./cib-history.ts";
 import { agentHint } from "./suggest-faster-agents.ts";
+import { checkWithWitnesses } from "../../targets/witnesses.ts";
 
 const SECTIONS: readonly CibSection[] = [
   "all",
@@ -93,9 +94,13 @@ export async function verifyCib(
       ? (await (await cli.client()).cibQuery("all")).xml
       : await readInputFile(file, cli.environment);
   const name = file === undefined ? "live CIB" : file === "-" ? "standard input" : file;
-  const { cib, issues } = await (file === undefined
-    ? checkRunningCib(cli.environment, text)
-    : checkCib(cli.environment, text, live));
+  const check = (witnesses: readonly string[]): ReturnType<typeof checkCib> => {
+    const environment = { ...cli.environment, witnesses };
+    return file === undefined
+      ? checkRunningCib(environment, text)
+      : checkCib(environment, text, live);
+  };
+  const { cib, issues } = await (live ? checkWithWitnesses(cli, check) : check([]));
   for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
   const valid = issues.every(({ severity }) => severity === "warning");
   if (!quiet) cli.print(`${name}: ${valid ? "valid" : "NOT valid"} (${countText(issues)})`);

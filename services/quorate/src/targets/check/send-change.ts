@@ -17,6 +17,7 @@ import type { CibOperation } from "@quorate/wire";
 import { checkText } from "@quorate/agent-discovery";
 import { changeWarnings } from "./change-warnings.ts";
 import { warnOfHolds } from "../hold-warnings.ts";
+import { checkWithWitnesses } from "../witnesses.ts";
 
 export interface ChangeSource {
   /** The file name or other label of the input, for error messages. */
@@ -40,7 +41,7 @@ export async function sendChange(
   const { xml } = operation;
   if (isLive) requireLoadableSize(xml);
   const checked = whole
-    ? { issues: checkText(xml, isLive).issues, xml: inUsualCase(xml) }
+    ? { issues: await documentIssues(cli, xml, isLive), xml: inUsualCase(xml) }
     : upgradedFragment(operation);
   const { issues } = checked;
   for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
@@ -55,6 +56,11 @@ export async function sendChange(
   const { version } = await client.cibApply(guard?.(sent) ?? sent, cli.environment.user);
   await warnOfHolds(cli, client);
   return version;
+}
+
+async function documentIssues(cli: Cli, xml: string, isLive: boolean): Promise<readonly Issue[]> {
+  if (!isLive) return checkText(xml, false).issues;
+  return (await checkWithWitnesses(cli, (witnesses) => checkText(xml, true, { witnesses }))).issues;
 }
 
 /**

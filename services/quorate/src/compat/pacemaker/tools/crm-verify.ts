@@ -7,6 +7,7 @@ import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { wantsXml, writeAnswer } from "../output.ts";
 import { type CrmTool, type GivenFlags, type Usage, differs, works } from "../tool.ts";
 import { readInput } from "../xml-input.ts";
+import { checkWithWitnesses } from "../../../targets/witnesses.ts";
 
 const FLAGS = {
   live: differs("-L, --live-check", "check the live CIB", "this is also the default"),
@@ -44,7 +45,9 @@ export const CRM_VERIFY: CrmTool = {
     const name = input?.name ?? cibFile ?? "live CIB";
     const isLive = input === null && cibFile === null;
     const { issues } = await (isLive
-      ? checkRunningCib(cli.environment, text)
+      ? checkWithWitnesses(cli, (witnesses) =>
+          checkRunningCib({ ...cli.environment, witnesses }, text),
+        )
       : checkCib(cli.environment, text, false));
     const errors = issues.filter(({ severity }) => severity === "error");
     const reported = given.has("verbose") ? issues : errors;
