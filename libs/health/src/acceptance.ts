@@ -14,6 +14,8 @@ export interface Acceptance {
   readonly untilMs: WallMs | null;
   /** Set for a state that `upgrade finish` found. It covers that subject only, and ends with it. */
   readonly isInherited?: true;
+  /** The one case of the kind that an inherited acceptance covers. From 0.8.0. */
+  readonly reason?: string;
 }
 
 type State = Pick<Replica, "documents" | "featureLevel">;
@@ -37,9 +39,11 @@ export function parseList<Item>(text: string | null): readonly Item[] {
   }
 }
 
-export function covers({ kind, subject, isInherited }: Acceptance, found: Finding): boolean {
+export function covers(acceptance: Acceptance, found: Finding): boolean {
+  const { kind, subject, isInherited, reason = found.reason } = acceptance;
   if (kind !== found.kind || found.severity === "critical") return false;
-  if (isInherited === true) return subject === (found.resource ?? found.node);
+  if (isInherited === true)
+    return reason === found.reason && subject === (found.resource ?? found.node);
   const isNamed = subject === null || subject === found.node || subject === found.resource;
   return isNamed && entryOf(found).accept !== undefined;
 }
@@ -62,7 +66,12 @@ export function inheritedAcceptances(
   return found
     .filter((one) => entryOf(one).accept === "deliberate")
     .filter((one) => level < (entryOf(one).sinceLevel ?? HEALTH_LEVEL))
-    .map(({ kind, node, resource }) => ({ kind, subject: resource ?? node, ...terms }));
+    .map(({ kind, reason, node, resource }) => ({
+      kind,
+      reason,
+      subject: resource ?? node,
+      ...terms,
+    }));
 }
 
 /** Sets the severity that applies now: `info` if accepted, or within the grace period. */

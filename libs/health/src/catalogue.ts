@@ -293,6 +293,39 @@ export const OF_DC = {
     isAdvisory: true,
     causes: ["order-cycle", "no-fencing/device"],
   },
+  "domain-loss/cluster": {
+    about:
+      "the loss of a failure domain would take the quorum, the fencing or the only current data",
+    summary: "The cluster would not survive the loss of {domains}: {cause}",
+    remedy: "For the remedy, run: {command}",
+    command: "quorate readiness --lose {example}",
+    evidence: "simulated",
+    accept: "possible",
+    causes: ["failover-fault", "no-fencing/device", "fencing/lost", "miswired/lost"],
+    legacy: "none",
+  },
+  "domain-loss/placement": {
+    about: "the same for single resources, which have no other node or storage",
+    summary: "After the loss of {domains}, {resources} would stay down: {cause}",
+    remedy: "For the remedy, run: {command}",
+    command: "quorate readiness --lose {example}",
+    evidence: "simulated",
+    accept: "possible",
+    isAdvisory: true,
+    causes: ["no-failover"],
+    legacy: "none",
+  },
+  "power-loss/watchdog": {
+    about: "only softdog, or a virtual or unidentified watchdog, backs up a node's BMC",
+    summary:
+      "After a power loss, the fencing of {nodes} would rest on a watchdog that is not known to be hardware",
+    remedy: "Use hardware watchdogs, or add a second fencing level. For details, run: {command}",
+    command: "quorate readiness --lose {example}",
+    evidence: "checked",
+    accept: "deliberate",
+    sinceLevel: 9,
+    legacy: "none",
+  },
   "failover-fault": {
     summary: "A failover would fail: {cause}",
     remedy: "For the remedy, run `{command}`",
@@ -494,6 +527,16 @@ export const OF_CLUSTER = {
     causes: ["fencing/lost", "miswired/lost"],
     legacy: "none",
   },
+  "resource-lost": {
+    severity: "critical",
+    about: "a resource was lost with its node while it was unmanaged or in maintenance",
+    summary:
+      "{ids} went down with {node}, and the cluster starts no resource that it does not manage",
+    remedy:
+      "Manage each one again, or end the maintenance. If you have started it by hand, or want it stopped, run: {command}",
+    command: "quorate resource cleanup {id}",
+    legacy: "none",
+  },
   "commits-blocked": {
     severity: "critical",
     summary: "Every commit of {id} on {node} hangs, because no synchronous replica can confirm it",
@@ -600,7 +643,7 @@ export const OF_CLUSTER = {
     about: "a fence device is never used, or may switch the wrong machine",
     summary: "{cause}",
     command: "quorate cib verify --live",
-    accept: "deliberate",
+    accept: "possible",
     delayMs: 60_000,
     legacy: "warning",
     causes: ["failover-fault", "fencing/gap"],

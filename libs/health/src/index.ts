@@ -124,7 +124,8 @@ export {
 export type { Prerequisite } from "./preflight/prerequisites.ts";
 export { isLargeCluster } from "./large-cluster.ts";
 export { holdFinding, isHeldByUser, isHold } from "./rules/hold-findings.ts";
-export { powerLossFindings, unfencedWithoutPower } from "./rules/power-loss.ts";
+export { lostResourceFindings } from "./rules/lost-resources.ts";
+export { powerLossFindings, unfencedWithoutPower, watchdogFindings } from "./rules/power-loss.ts";
 export { changeConflicts, conflictWarnings } from "./change-conflicts.ts";
 export { type NodeAddress, nodeAddressIssues } from "./shared-addresses.ts";
 export { DEVICES_MAX, devicesToFind, missingDeviceIssues } from "./missing-devices.ts";

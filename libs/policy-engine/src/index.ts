@@ -65,7 +65,7 @@ export { maskedEvent } from "./mask-event-secrets.ts";
 export { PolicyLoop, unanswered } from "./policy-loop.ts";
 export type { GatewayAnswer, PolicyLoopOptions, PolicyPorts } from "./policy-loop.ts";
 export { healthOf, nodeFindings } from "./health-snapshot.ts";
-export { clusterFindings } from "./problems/cluster-findings.ts";
+export { clusterFindings, possibleWatchdogFindings } from "./problems/cluster-findings.ts";
 export { diskStalls } from "./problems/disk-stalls.ts";
 export { announcedProblems } from "./problems/store-problems-in-attributes.ts";
 export { type ServiceOutlook, serviceOutlook } from "@quorate/health";

@@ -52,6 +52,8 @@ const CLUSTER_TIMES = { beginMs: 3_000, endMs: 10_000 };
 const HANDOVER_MS = 30_000;
 const OF_READINESS: ReadonlySet<string> = new Set([
   "no-failover",
+  "domain-loss",
+  "power-loss",
   "failover-fault",
   "crm-tools-missing",
   "lustre-setup",
@@ -165,9 +167,10 @@ export class ProblemReporter {
       ...clusterFindings(replica, wallMs),
       ...sharedDiskFindings(replica),
       ...voteFindings(replica, storeless()),
-      ...(unready() ?? announced.filter(({ kind }) => OF_READINESS.has(kind))),
+      ...(unready() ?? announced.filter(isOfReadiness)),
       ...(shared?.() ?? announced.filter(({ kind }) => kind === "shared-node")),
     ];
+    const isComplete = unready() !== null;
     const present = new Set(found.map(conditionKey));
     // A record outlasts its cause. The end of a grace period or acceptance then raises no alert
     const asBefore = (one: Recorded): Recorded => {
@@ -192,17 +195,23 @@ export class ProblemReporter {
         return log.warn({ why: error.message }, "cannot announce a problem; retrying");
       dc.announced = problems;
       this.#record(ANNOUNCED_PROBLEMS, problems);
-      this.#dropEndedAcceptances(found, wallMs);
+      this.#dropEndedAcceptances(found, wallMs, isComplete);
     });
   }
 
-  /** A state that the upgrade accepted counts again if it ends and is set anew. */
-  #dropEndedAcceptances(found: readonly Finding[], atMs: WallMs): void {
+  /**
+   * A state that the upgrade accepted counts again if it ends and is set anew. `found` is not
+   * complete before the readiness has been evaluated.
+   */
+  #dropEndedAcceptances(found: readonly Finding[], atMs: WallMs, isComplete: boolean): void {
     const { version: expected = 0, text } =
       this.#context.engine.replica.documents.get(ACCEPTED_DOCUMENT) ?? {};
     const all = parseAcceptances(text, atMs);
     const kept = all.filter(
-      (one) => one.isInherited !== true || found.some((it) => covers(one, it)),
+      (one) =>
+        one.isInherited !== true ||
+        (!isComplete && OF_READINESS.has(one.kind)) ||
+        found.some((it) => covers(one, it)),
     );
     if (kept.length === all.length) return;
     const change = { name: ACCEPTED_DOCUMENT, expected, text: JSON.stringify(kept) };
@@ -223,6 +232,10 @@ export class ProblemReporter {
     if (this.#attributes.get(node, name) !== value)
       this.#attributes.set({ node, name, value, dampenMs: 0 });
   }
+}
+
+function isOfReadiness(one: Recorded): boolean {
+  return OF_READINESS.has(one.kind) && entryOf(one).scope === "dc";
 }
 
 /** True if the condition is judged by the time of its beginning. */

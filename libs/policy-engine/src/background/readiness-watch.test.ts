@@ -31,7 +31,11 @@ function bench(node = "n1") {
               remedy: "",
             },
           ];
-    onDone(state.fails ? null : ({ nodes: [{ node: "n1", obstacles }] } as unknown as Readiness));
+    onDone(
+      state.fails
+        ? null
+        : ({ nodes: [{ node: "n1", obstacles }], domains: [] } as unknown as Readiness),
+    );
   });
   const change = (): void => void (replica.cib = { ...replica.cib });
   const run = (seconds: number, each = (): void => {}): void => {

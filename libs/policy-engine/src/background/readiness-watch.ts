@@ -2,17 +2,13 @@
  * On the DC, evaluates the failover readiness once the cluster has settled after a change, and
  * turns a "no" into problems. While nothing changes, a tick only compares a few references.
  */
-import { type Cib, clusterValue, isClusterStopRequested } from "@quorate/cib";
+import { type Cib, isClusterStopRequested } from "@quorate/cib";
 import type { MonotonicMs } from "@quorate/core";
-import { type Finding, finding } from "@quorate/health";
+import type { Finding } from "@quorate/health";
 import { type Replica, transientAttribute } from "@quorate/replica";
-import {
-  type Obstacle,
-  type Readiness,
-  distinctObstacles,
-  namesText,
-} from "../explain/readiness-report.ts";
+import type { Readiness } from "../explain/readiness-report.ts";
 import { privateName } from "../node-state/private-attributes.ts";
+import { readinessFindings } from "../problems/readiness-findings.ts";
 import { isAtRest } from "../rolling/advance-run.ts";
 import { workingPeers } from "../node-state/working-peers.ts";
 import { RecoveryWait } from "./recovery-wait.ts";
@@ -39,7 +35,6 @@ const DELAY_MS_MAX = 120_000;
 const DELAY_IN_TRANSITION_MS_MAX = 600_000;
 /** Evaluations take at most a tenth of the time. */
 const REST_FACTOR = 9;
-const CAUSE_LENGTH_MAX = 200;
 
 export class ReadinessWatch {
   readonly #context: TaskContext;
@@ -118,42 +113,11 @@ export class ReadinessWatch {
         endMs + (readiness === null ? DELAY_MS_MAX : REST_FACTOR * (endMs - startMs));
       if (readiness === null) return void (this.#seen = null);
       this.#readiness = readiness;
-      this.#findings = clusterValue(cib, "maintenance-mode") ? [] : findingsOf(readiness);
+      this.#findings = readinessFindings(readiness, cib);
     });
   }
 }
 
 function nodeChecksOf({ cib, view }: Replica): string {
   return view.members.map(({ node }) => transientAttribute(cib, node, NODE_CHECK_ATTRIBUTE)).join();
-}
-
-/** The sources of obstacles that are faults, and that raise no problem of their own. */
-const FAULTS: ReadonlySet<Obstacle["source"]> = new Set(["machine", "wiring", "ledger", "drill"]);
-
-function findingsOf(readiness: Readiness): readonly Finding[] {
-  const { setupFindings = [] } = readiness;
-  return [...setupFindings, ...faultFindings(readiness), ...placementFindings(readiness)];
-}
-
-/** One problem for the whole cluster, because one fault usually breaks several failovers. */
-function faultFindings(readiness: Readiness): readonly Finding[] {
-  const [first, ...more] = distinctObstacles(readiness).filter(({ source }) => FAULTS.has(source));
-  if (first === undefined) return [];
-  const others = more.length === 0 ? "" : ` (and ${more.length} more)`;
-  return [finding("failover-fault", { cause: shortened(first.cause) + others })];
-}
-
-function placementFindings({ nodes }: Readiness): readonly Finding[] {
-  return nodes.flatMap(({ node, obstacles }) => {
-    const own = obstacles.filter(({ kind }) => kind === "placement");
-    if (own.length === 0) return [];
-    const resources = namesText([...new Set(own.flatMap((one) => one.resources))]);
-    const cause = own.find(({ source }) => !FAULTS.has(source))?.cause;
-    const reason = cause === undefined ? "its start would fail" : shortened(cause);
-    return finding("no-failover", { node, resources, cause: reason });
-  });
-}
-
-function shortened(cause: string): string {
-  return cause.length > CAUSE_LENGTH_MAX ? `${cause.slice(0, CAUSE_LENGTH_MAX)}..` : cause;
 }

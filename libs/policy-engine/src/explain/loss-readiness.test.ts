@@ -2,6 +2,7 @@ import { type Cib, WATCHDOG_ATTRIBUTE, checkCib, parseCib } from "@quorate/cib";
 import type { Copy } from "@quorate/health";
 import { schedule, simulateGraph } from "@quorate/scheduler";
 import { expect, test } from "vitest";
+import { readinessFindings } from "../problems/readiness-findings.ts";
 import type { ReadinessInput } from "./readiness-input.ts";
 import type { LossReadiness } from "./readiness-report.ts";
 import { evaluateLoss, evaluateReadiness } from "./readiness.ts";
@@ -189,4 +190,29 @@ test.each([
       .map(({ message }) => message)
       .join(),
   ).toMatch(want);
+});
+
+test.each<[string, Site, RegExp]>([
+  ["hardware watchdogs", { watchdog: "hardware" }, /^$/],
+  ["softdog", { watchdog: "softdog" }, /^power-loss: .* a1, a2, b1, b2 would rest on a watchdog/],
+  [
+    "softdog behind a PDU",
+    { devices: bmcs() + device("pdu", "apc", WORKERS.join(" "), at("none")), watchdog: "softdog" },
+    /^$/,
+  ],
+  ["only BMCs", {}, /^domain-loss: .*loss of room-a, room-b: a1 could not be fenced/],
+  [
+    "the witness in a room",
+    { watchdog: "hardware", witness: "room-a" },
+    /^domain-loss: The cluster would not survive the loss of room-a: only 2 of 5/,
+  ],
+  [
+    "a service that is confined to a room",
+    { watchdog: "hardware", constraints: bans("web") },
+    /^domain-loss: After the loss of room-a, web would stay down/,
+  ],
+])("the conditions with %s", (_, site, want) => {
+  const input = inputOf(site);
+  const found = readinessFindings(evaluateReadiness(input), input.cib);
+  expect(found.map(({ kind, summary }) => `${kind}: ${summary}`).join("\n")).toMatch(want);
 });

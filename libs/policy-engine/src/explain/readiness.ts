@@ -5,12 +5,14 @@
 import { DOMAINS_MAX } from "@quorate/cib";
 import { type NodeName, type ResourceId, type Result, ok } from "@quorate/core";
 import {
+  type Finding,
   asynchronousWarnings,
   blocksWork,
   failsReadiness,
   powerLossFindings,
   replicationFindings,
   unfencedWithoutPower,
+  watchdogFindings,
 } from "@quorate/health";
 import type { NodeState } from "@quorate/scheduler";
 import { FailureDomains } from "./failure-domains.ts";
@@ -64,8 +66,9 @@ export function evaluateLoss(
 }
 
 export function evaluateReadiness(input: ReadinessInput): Readiness {
-  const { cib, nowMs, votes, unchecked = [], doubts = [], setupFindings = [], copies = [] } = input;
+  const { cib, nowMs, votes, unchecked = [], doubts = [], copies = [] } = input;
   const simulator = new LossSimulator(input);
+  const setupFindings = [...(input.setupFindings ?? []), ...doubtfulWatchdogs(simulator)];
   const { before, online, running, budget, lacks, down } = simulator;
   const explainer = simulator.explainer();
   const machines = machinesOf(simulator);
@@ -179,11 +182,9 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
 function commonParts(
   simulator: LossSimulator,
 ): Pick<Readiness, "atMs" | "nodeChecks" | "notChecked" | "unavailable" | "unfencedWithoutPower"> {
-  const { input, decision, moveEvidence, online } = simulator;
-  const { cib, votes, copies = [] } = input;
-  const machines = machinesOf(simulator);
-  const nodes = machines.filter((name) => votes.witnesses?.includes(name) !== true);
-  const cluster = { cib, nodes, online, isPair: machines.length === 2 };
+  const { input, decision, moveEvidence } = simulator;
+  const { votes, copies = [] } = input;
+  const cluster = poweredCluster(simulator);
   const faults = simulator.lacks
     .filter(({ isDrilled }) => isDrilled !== true)
     .map(({ node, resources, cause, remedy }) => ({ node, resources, cause, remedy }));
@@ -195,6 +196,19 @@ function commonParts(
     // The gaps of a pair are obstacles already
     unfencedWithoutPower: votes.twoNodeGaps.length > 0 ? [] : unfencedWithoutPower(cluster),
   };
+}
+
+function poweredCluster(simulator: LossSimulator): Parameters<typeof unfencedWithoutPower>[0] {
+  const { input, online } = simulator;
+  const machines = machinesOf(simulator);
+  const nodes = machines.filter((name) => input.votes.witnesses?.includes(name) !== true);
+  return { cib: input.cib, nodes, online, isPair: machines.length === 2 };
+}
+
+function doubtfulWatchdogs(simulator: LossSimulator): readonly Finding[] {
+  const kinds = [...(simulator.input.watchdogs ?? [])];
+  const doubtful = kinds.flatMap(([node, kind]) => (kind === "hardware" ? [] : node));
+  return doubtful.length === 0 ? [] : watchdogFindings(poweredCluster(simulator), doubtful);
 }
 
 function setupWarnings({ budget, input }: LossSimulator): readonly string[] {

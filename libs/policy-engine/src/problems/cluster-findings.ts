@@ -15,6 +15,7 @@ import {
   configurationFindings,
   fencingSetupFindings,
   finding,
+  lostResourceFindings,
   powerLossFindings,
   promotionFindings,
   replicationFindings,
@@ -22,6 +23,7 @@ import {
   twoNodeGapFinding,
   twoNodeGaps,
   unfencedWithoutPower,
+  watchdogFindings,
 } from "@quorate/health";
 import { type Replica, miswiringOfRun, runTitle } from "@quorate/replica";
 import { leaseBounds } from "@quorate/watchdog";
@@ -53,7 +55,16 @@ export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Find
     ...replicationFindings(copies).filter(blocksWork),
     ...blockedCommitFindings(copies),
   ];
-  return [...known.get(cib)!.found, ...ofTargets, ...ofCopies, ...haltFindings(replica)];
+  const ofLost = lostResourceFindings(cib, replica.notes.lostCopies);
+  return [...known.get(cib)!.found, ...ofTargets, ...ofCopies, ...ofLost, ...haltFindings(replica)];
+}
+
+/** Returns the findings that the DC's next evaluation of the readiness may add about watchdogs. */
+export function possibleWatchdogFindings(replica: Replica): readonly Finding[] {
+  const witnesses = witnessesIn(replica);
+  const nodes = [...replica.nodes.keys()].filter((node) => !witnesses.includes(node));
+  const cluster = { cib: replica.cib, nodes, online: [], isPair: replica.nodes.size === 2 };
+  return watchdogFindings(cluster, nodes);
 }
 
 export function fenceTargets(replica: Replica): readonly FenceTarget[] {

@@ -53,6 +53,9 @@ export function applyCleanup(replica: Replica, command: Cleanup): Applied {
   if (!topOf.has(resource) && !names.some(hasHistory) && !wasHeld)
     return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no resource ${resource}` } };
   forgetFailures(replica, (id) => covers(replica, command, id), node);
+  for (const [id, lost] of replica.notes.lostCopies)
+    if (covers(replica, command, id) && (node ?? lost) === lost)
+      replica.notes.lostCopies.delete(id);
   const top = topOf.get(resource) ?? resource;
   replica.drills = withoutFailedStarts(replica.drills, { resource: top, node });
   for (const name of node === null ? names : [node])

@@ -25,6 +25,7 @@ import { fenceIntentKey } from "../state/fence-intents.ts";
 import { trimLedger } from "../state/ledger-trim.ts";
 import { releaseNode } from "../state/ledger-updates.ts";
 import { changeNodeState, clearHistory, setNodeStatus } from "../state/status-section.ts";
+import { noteLostCopies } from "../state/lost-copies.ts";
 
 export function applyFenceStarted(
   replica: Replica,
@@ -208,6 +209,7 @@ function settleFenced(
   const { order: _done, absent: _known, isCutOff: _settled, isIsolated: _was, ...rest } = record;
   const ended = { condition: "fenced", session: null, reportSequence: 0, sinceMs: atMs } as const;
   replica.nodes.set(target, { ...rest, ...ended, ...(isIsolated === true ? { isIsolated } : {}) });
+  noteLostCopies(replica, target);
   releaseNode(replica, target);
   replica.cib = changeNodeState(replica.cib, target, (state) =>
     setNodeStatus(clearHistory(state), "down"),

@@ -29,6 +29,7 @@ import { noteResult } from "../state/failure-streaks.ts";
 import { countFailure } from "./apply-results.ts";
 import { takeUnreportedFailures } from "./unreported-failures.ts";
 import { markLocally } from "../state/local-marks.ts";
+import { noteLostCopies } from "../state/lost-copies.ts";
 import { reasonFields } from "../state/node-reason.ts";
 import type { Command, LostNode } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
@@ -233,6 +234,7 @@ function admitNode(
     ...(cleaned === undefined ? {} : { cleaned }),
   };
   replica.nodes.set(node, { condition: "member", bootId, ...kept, reason: "", sinceMs: atMs });
+  if (newLife && record.condition !== "left") noteLostCopies(replica, node);
   // A new boot id proves that the previous boot's resources have stopped, even without fencing.
   if (newLife && record.bootId !== null) releaseNode(replica, node);
   replica.cib = changeNodeState(replica.cib, node, (state) =>
@@ -276,7 +278,10 @@ function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[
   replica.unreached.delete(node);
   if (how === "lost") markDisplaced(replica, node, atMs, silentMs);
   else closeNode(replica, node);
-  if (!isFencingEnabled(replica.cib.root)) expectArrivalsFrom(replica, node);
+  if (!isFencingEnabled(replica.cib.root)) {
+    expectArrivalsFrom(replica, node);
+    if (how === "lost") noteLostCopies(replica, node);
+  }
   const stand = (state: XmlElement): XmlElement =>
     how === "lost" ? asLost(state, reason) : setNodeStatus(state, "down");
   replica.cib = changeNodeState(replica.cib, node, stand);

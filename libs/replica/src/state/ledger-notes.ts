@@ -99,6 +99,8 @@ export interface LedgerNotes {
   /** By primitive. */
   readonly lastRoles: Map<ResourceId, LastRoles>;
   readonly failedMigrations: Map<ResourceId, FailedMigration>;
+  /** The node of each primitive. See lost-copies.ts. */
+  readonly lostCopies: Map<ResourceId, NodeName>;
 }
 
 type Entries<V> = readonly (readonly [string, V])[];
@@ -116,6 +118,7 @@ export interface StoredNotes {
   readonly crashed: Entries<CrashedCopy>;
   readonly lastRoles: Entries<LastRoles>;
   readonly failedMigrations: Entries<FailedMigration>;
+  readonly lostCopies: Entries<NodeName>;
 }
 
 export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
@@ -133,6 +136,7 @@ export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
     crashed: new Map(stored.crashed),
     lastRoles: new Map(stored.lastRoles),
     failedMigrations: new Map(stored.failedMigrations),
+    lostCopies: new Map(stored.lostCopies),
   };
 }
 
@@ -147,6 +151,7 @@ export function storedNotes({
   crashed,
   lastRoles,
   failedMigrations,
+  lostCopies,
 }: LedgerNotes): StoredNotes {
   return {
     formerOrders,
@@ -160,5 +165,6 @@ export function storedNotes({
     crashed: [...crashed],
     lastRoles: [...lastRoles],
     failedMigrations: [...failedMigrations],
+    lostCopies: [...lostCopies],
   };
 }

@@ -11,6 +11,7 @@ import { formerOrdersAfter } from "./former-orders.ts";
 import { noteDefinition, pruneDefinitions } from "./holder-definitions.ts";
 import { noteDisk, pruneLastDisks } from "./last-disks.ts";
 import { dateLostRoles, noteDissolvedClones, noteRole, pruneLastRoles } from "./last-roles.ts";
+import { pruneLostCopies } from "./lost-copies.ts";
 import { updateRechecks } from "./rechecks.ts";
 import type { Replica } from "./replica.ts";
 
@@ -48,6 +49,7 @@ export function updateNotes(replica: Replica, command: Command, before: Cib): vo
       command.history,
     );
   pruneFailedMigrations(replica);
+  pruneLostCopies(replica);
   if (!PRUNING.has(command.kind)) return;
   pruneDoubts(replica);
   pruneDefinitions(replica);

@@ -19,6 +19,7 @@ import {
   clusterFindings,
   fencingLostByUpgrade,
   metadataRequest,
+  possibleWatchdogFindings,
   readingOf,
 } from "@quorate/policy-engine";
 import type { FinishUpgradeRequestProto } from "@quorate/wire";
@@ -58,15 +59,19 @@ async function acceptDeliberateStates(
 ): Promise<void> {
   const [{ replica }, wallMs] = [parts.engine, parts.clock.wallMs()];
   const ofDc = announcedProblems(replica).filter((one) => entryOf(one).scope === "dc");
-  const found = distinct([...clusterFindings(replica, wallMs), ...ofDc]);
+  // A DC that has just restarted has not evaluated the readiness. It drops a needless acceptance
+  const possible = possibleWatchdogFindings(replica);
+  const found = distinct([...clusterFindings(replica, wallMs), ...ofDc, ...possible]);
   const inherited = inheritedAcceptances(found, level);
   if (inherited.length === 0) return;
   const { version: expected = 0, text: old } = replica.documents.get(ACCEPTED_DOCUMENT) ?? {};
   // An interrupted attempt may have written the same ones
   const kept = parseAcceptances(old, wallMs).filter(
-    ({ kind, subject, isInherited }) =>
+    ({ kind, reason, subject, isInherited }) =>
       isInherited !== true ||
-      !inherited.some((one) => one.kind === kind && one.subject === subject),
+      !inherited.some(
+        (one) => one.kind === kind && one.reason === reason && one.subject === subject,
+      ),
   );
   const text = JSON.stringify([...kept, ...inherited]);
   await submitDocument(parts, { name: ACCEPTED_DOCUMENT, expected, text, by });
