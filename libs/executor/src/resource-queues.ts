@@ -83,12 +83,18 @@ export class ResourceQueues {
 
   /**
    * True if the concurrency limit allows another run to start. Recurring monitors may use only half
-   * of the limit, so that hung monitors cannot delay a stop.
+   * of the limit, and not the last slot, so that hung monitors cannot delay a stop.
    */
   hasFreeSlot(repeat: boolean): boolean {
     const runs = this.runs().filter((run) => !this.#isPaused(run));
     if (runs.length >= this.#parallelMax) return false;
-    return !repeat || runs.filter((run) => run.repeat).length < Math.ceil(this.#parallelMax / 2);
+    if (!repeat) return true;
+    const repeats = runs.filter((run) => run.repeat);
+    return !this.#isLastSlot(runs) && repeats.length < Math.ceil(this.#parallelMax / 2);
+  }
+
+  #isLastSlot(active: readonly Run[]): boolean {
+    return this.#parallelMax >= RESERVE_EVERY && active.length === this.#parallelMax - 1;
   }
 
   hasWaiting(resource: ResourceId): boolean {
@@ -110,9 +116,11 @@ export class ResourceQueues {
    */
   takeNext(): Job | null {
     if (!this.hasFreeSlot(false)) return null;
-    const starts = this.runs().filter((run) => isStartOrProbe(run) && !this.#isPaused(run));
+    const active = this.runs().filter((run) => !this.#isPaused(run));
     const mayStart =
-      starts.length < this.#parallelMax - Math.floor(this.#parallelMax / RESERVE_EVERY);
+      !this.#isLastSlot(active) &&
+      active.filter(isStartOrProbe).length <
+        this.#parallelMax - Math.floor(this.#parallelMax / RESERVE_EVERY);
     let first: ResourceQueue | null = null;
     for (const queue of this.#queues.values()) {
       if (queue.run !== null || queue.blockedBy !== null || queue.waiting.length === 0) continue;
