@@ -404,3 +404,22 @@ test("a removed order still covers a user that was started by hand in maintenanc
     "stop db@n1",
   ]);
 });
+
+test("a removed order still covers a user whose probe after the maintenance is in progress", () => {
+  const site = settled(
+    primitive("db") + primitive("slow") + primitive("app", { maintenance: true }),
+    order("db", "app") + order("db", "slow") + prefer("db", "n1", 100),
+  );
+  site.takesMs = ({ resource, task }) =>
+    ({ "slow stop": 5_000, "app monitor": 2_000 })[`${resource} ${task}`] ?? 50;
+  site.node("n1").agents.active.add("app");
+  site.meta("app", { maintenance: false });
+  site.run(500);
+  edit(site, (xml) =>
+    xml.replace(/<rsc_order id="o-db-app"[^>]*>/, "").replace('score="100"', 'score="-INFINITY"'),
+  );
+  expect(site.changes(30_000).filter((one) => /^stop (app|db)/.test(one))).toEqual([
+    "stop app@n1",
+    "stop db@n1",
+  ]);
+});

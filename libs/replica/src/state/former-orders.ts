@@ -20,7 +20,7 @@ export interface FormerOrder extends UntiedOrder {
 interface State extends ChangedState {
   readonly applied: LogIndex;
   readonly deletions: readonly PendingDeletion[];
-  readonly notes: { formerOrders: readonly FormerOrder[] };
+  readonly notes: ChangedState["notes"] & { formerOrders: readonly FormerOrder[] };
 }
 
 /** Call when the configuration has changed from that of `before`, after `rememberDeletion`. */

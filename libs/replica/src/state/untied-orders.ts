@@ -2,6 +2,7 @@
 import { type Cib, type XmlElement, configurationOf } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import type { HolderLedger } from "./holder-ledger.ts";
+import type { Rechecks } from "./ledger-notes.ts";
 import { maintenanceSettings } from "./maintenance-settings.ts";
 import { keepsAllOrders } from "./order-changes.ts";
 import { type LinkEnd, type OrderLink, orderLinks } from "./order-links.ts";
@@ -25,6 +26,7 @@ export interface UntiedOrder {
 export interface ChangedState {
   readonly cib: Cib;
   readonly ledger: HolderLedger;
+  readonly notes: { readonly rechecks: Rechecks };
   index: ResourceIndex | null;
 }
 
@@ -56,9 +58,11 @@ export function untiedOrders(before: Cib, replica: ChangedState): readonly Untie
   const isActive = (id: ResourceId): boolean =>
     ledger.holders.has(id) && elementOf.get(id)?.name === "primitive";
   // A user in maintenance may have been started by hand, which only a later probe shows
-  const unwatched = maintenanceSettings(configurationOf(before.root)).primitives;
+  const unwatched = [maintenanceSettings(configurationOf(before.root)), replica.notes.rechecks];
+  const isUnwatched = (id: ResourceId): boolean =>
+    unwatched.some(({ primitives, nodes }) => primitives.has(id) || nodes.size > 0);
   const mayRun = (id: ResourceId): boolean =>
-    isActive(id) || (unwatched.has(id) && elementOf.get(id)?.name === "primitive");
+    isActive(id) || (isUnwatched(id) && elementOf.get(id)?.name === "primitive");
   const { topOf } = resourceIndex({ cib: before, index: null });
   // A group serves while its last member does
   const alternativesOf = (id: ResourceId, { kind, providers: { ids } }: OrderLink): ResourceId[] =>
