@@ -55,6 +55,8 @@ export interface EntryRequest {
   readonly witness: boolean;
   /** True if the caller repeats the call after an answer with `awaited`. */
   readonly mayWait?: boolean;
+  /** The nodes for which the caller has waited long enough. */
+  readonly abandoned?: readonly NodeName[];
 }
 
 export interface Entry {
@@ -84,8 +86,13 @@ export function connectToJoin(address: string, authority: string): JoinClient {
       }
       return preflightReportFromProto(report);
     },
-    enterCluster({ links, mayWait = false, ...request }) {
-      const asked = { ...request, mayWait, links: new Map(Object.entries(links)) };
+    enterCluster({ links, mayWait = false, abandoned = [], ...request }) {
+      const asked = {
+        ...request,
+        mayWait,
+        abandoned: [...abandoned],
+        links: new Map(Object.entries(links)),
+      };
       return unaryCall(client, "enter", asked, CHANGE_MS, "join");
     },
     async admitNode(request) {

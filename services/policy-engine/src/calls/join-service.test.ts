@@ -19,6 +19,7 @@ const PLACE = {
   hasStore: false,
   replaces: false,
   witness: false,
+  abandoned: [],
 };
 
 function tokenOf(key: string, hours = 1, purpose: "join" | "login" = "join"): string {

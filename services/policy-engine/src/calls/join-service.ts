@@ -111,12 +111,12 @@ export function createJoinService(parts: JoinParts): {
 
   async function enter(request: EnterRequestProto): Promise<EnterResponseProto> {
     await tokens.check(request.token);
-    const { token, links, mayWait, ...asked } = request;
+    const { token, links, mayWait, abandoned, ...asked } = request;
     const { node, address } = asked;
     const entrant = { ...asked, links: Object.fromEntries(links) };
     // Validate first, so that a refused machine does not use up a single-use token
     networkWith(entrant, network().network);
-    const turn = await turns.take({ node, mayWait }, async () => {
+    const turn = await turns.take({ node, mayWait, abandoned }, async () => {
       await tokens.use(token, node);
       return place(entrant);
     });

@@ -18,8 +18,8 @@ function cluster(nodes: string[]) {
     members: () => state.members,
     askServers: () => askServers.call(),
   });
-  const join = async (node: string, mayWait = true) => {
-    const turn = await turns.take({ node, mayWait }, async () => {
+  const join = async (node: string, mayWait = true, abandoned: string[] = []) => {
+    const turn = await turns.take({ node, mayWait, abandoned }, async () => {
       await new Promise(setImmediate);
       state.listed.push(node);
     });
@@ -53,4 +53,11 @@ test("a member that is down delays no join, nor does a bus that fails", async ()
   down.askServers.call = async () => (await call()).slice(0, 2);
   failing.askServers.call = () => Promise.reject(new Error("no login"));
   expect([await down.join("n4"), await failing.join("n4")]).toEqual(["entered", "entered"]);
+});
+
+test("machines that have given up on a join still take turns", async () => {
+  const { join } = cluster(THREE);
+  await join("n4");
+  const turns = await Promise.all(["n5", "n6"].map((node) => join(node, true, ["n4"])));
+  expect(turns).toEqual(["entered", "n5"]);
 });

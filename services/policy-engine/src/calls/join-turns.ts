@@ -12,6 +12,13 @@ export interface JoinTurnParts {
   readonly askServers: () => Promise<readonly JetStreamReport[]>;
 }
 
+export interface TurnRequest {
+  readonly node: NodeName;
+  readonly mayWait: boolean;
+  /** The nodes for which the machine has waited long enough. */
+  readonly abandoned: readonly NodeName[];
+}
+
 export type Turn<Entry> = { readonly entry: Entry } | { readonly awaited: readonly NodeName[] };
 
 /** Among the first three servers, any two majorities have a server in common. */
@@ -28,14 +35,16 @@ export class JoinTurns {
 
   /** Calls `enter`, unless the machine may wait and other joins are unfinished. */
   async take<Entry>(
-    { node, mayWait }: { readonly node: NodeName; readonly mayWait: boolean },
+    { node, mayWait, abandoned }: TurnRequest,
     enter: () => Promise<Entry>,
   ): Promise<Turn<Entry>> {
     const needsTurn = (): boolean => mayWait && this.#needsTurn(node);
-    const asks = needsTurn() && this.#unadmitted().length === 0;
+    const isAwaited = (other: NodeName): boolean => !abandoned.includes(other);
+    const asks = needsTurn() && !this.#unadmitted().some(isAwaited);
     // The archive must not keep a node from joining
     const reports = asks ? await this.#parts.askServers().catch(() => []) : [];
-    const awaited = needsTurn() ? [...this.#unadmitted(), ...unjoinedServers(reports)] : [];
+    const unfinished = [...this.#unadmitted(), ...unjoinedServers(reports)];
+    const awaited = needsTurn() ? unfinished.filter(isAwaited) : [];
     if (awaited.length > 0) return { awaited: [...new Set(awaited)].toSorted() };
     this.#entering.add(node);
     try {

@@ -38,7 +38,7 @@ test.each([
 ])("%s, which the command checks itself", async (line) => {
   cluster.load(`${FENCING}\n${DEVICE}${line.startsWith("pcs") ? ",elm,oak" : ""}`);
   const { xml } = await cluster.client.cibQuery("all");
-  const { cibQuery } = cluster.client;
+  const cibQuery = cluster.client.cibQuery.bind(cluster.client);
   // As in a real cluster, the witness has not joined
   const spy = vi.spyOn(cluster.client, "cibQuery").mockImplementation(async (...args) => {
     const answer = await cibQuery(...args);

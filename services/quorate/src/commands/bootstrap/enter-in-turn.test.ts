@@ -4,8 +4,8 @@ import { enterInTurn } from "./enter-in-turn.ts";
 async function enterAfter(awaitedAt: (ms: number) => string[]) {
   const seen = { waitedMs: 0, reported: [] as string[] };
   const { clusterKey } = await enterInTurn(
-    async (mayWait) => {
-      const awaited = mayWait ? awaitedAt(seen.waitedMs) : [];
+    async (abandoned) => {
+      const awaited = awaitedAt(seen.waitedMs).filter((node) => !abandoned.includes(node));
       return { awaited, clusterKey: awaited.length === 0 ? "key" : "", network: "" };
     },
     (nodes) => seen.reported.push(nodes),

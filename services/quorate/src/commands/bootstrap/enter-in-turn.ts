@@ -8,21 +8,20 @@ const PAUSE_MS = 500;
 /** A join that makes no progress for a minute has been abandoned. */
 const POLLS_PER_JOIN_MAX = 120;
 
-/** Each set of awaited nodes delays the entry for a limited time, and is reported once. */
+/** Each awaited node delays the entry for a limited time, and is reported once. */
 export async function enterInTurn(
-  enter: (mayWait: boolean) => Promise<Entry>,
+  enter: (abandoned: readonly string[]) => Promise<Entry>,
   onWait: (nodes: string) => void,
   pause: (ms: number) => Promise<unknown> = sleep,
 ): Promise<Entry> {
   const polls = new Map<string, number>();
-  let entry = await enter(true);
+  let entry = await enter([]);
   while (entry.awaited.length > 0) {
-    const nodes = entry.awaited.join(", ");
-    const count = (polls.get(nodes) ?? 0) + 1;
-    polls.set(nodes, count);
-    if (count === 1) onWait(nodes);
+    const unreported = entry.awaited.filter((node) => !polls.has(node));
+    if (unreported.length > 0) onWait(unreported.join(", "));
+    for (const node of entry.awaited) polls.set(node, (polls.get(node) ?? 0) + 1);
     await pause(PAUSE_MS);
-    entry = await enter(count < POLLS_PER_JOIN_MAX);
+    entry = await enter([...polls.keys()].filter((node) => polls.get(node)! >= POLLS_PER_JOIN_MAX));
   }
   return entry;
 }

@@ -77,7 +77,7 @@ export async function joinCluster(cli: Cli, joining: Joining): Promise<Joined> {
   const hasStore = present?.hasStore ?? false;
   const request = { token, ...place, hasStore, replaces: replace, witness };
   const entry = await enterInTurn(
-    (mayWait) => calls.enterCluster({ ...request, mayWait }),
+    (abandoned) => calls.enterCluster({ ...request, mayWait: true, abandoned }),
     (nodes) => printProgress(`Waiting for the join of ${nodes}`),
   );
   const { clusterKey } = entry;
