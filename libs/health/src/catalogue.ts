@@ -293,7 +293,7 @@ export const OF_DC = {
     isAdvisory: true,
     causes: ["order-cycle", "no-fencing/device"],
   },
-  "domain-loss/cluster": {
+  "domain-loss": {
     about:
       "the loss of a failure domain would take the quorum, the fencing or the only current data",
     summary: "The cluster would not survive the loss of {domains}: {cause}",
@@ -304,8 +304,8 @@ export const OF_DC = {
     causes: ["failover-fault", "no-fencing/device", "fencing/lost", "miswired/lost"],
     legacy: "none",
   },
-  "domain-loss/placement": {
-    about: "the same for single resources, which have no other node or storage",
+  "no-failover/domain": {
+    about: "a resource has no node or storage outside a failure domain",
     summary: "After the loss of {domains}, {resources} would stay down: {cause}",
     remedy: "For the remedy, run: {command}",
     command: "quorate readiness --lose {example}",

@@ -18,6 +18,7 @@ const OF_LOST_NODES: ReadonlySet<string> = new Set([
   "node-isolated",
   "old-store",
   "power-on-failed",
+  "resource-lost",
 ]);
 
 /**

@@ -72,6 +72,7 @@ export class BackgroundTasks {
     this.problems = new ProblemReporter(context, this.attributes, {
       own: () => [...ports.findOwnProblems(), ...watches.flatMap(({ findings }) => findings)],
       unready: () => this.readiness.findings,
+      coversAllNodes: () => this.readiness.coversAllNodes,
       shared: () => sharing.findings,
       storeless: ports.alarms.storeless,
       progress: ports.alarms.progress,

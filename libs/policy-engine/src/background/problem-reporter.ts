@@ -73,6 +73,8 @@ export interface ProblemSources {
   readonly own: () => Iterable<Finding>;
   /** Null until this DC has evaluated the readiness. */
   readonly unready: () => readonly Finding[] | null;
+  /** True if `unready` rests on the checks of all nodes. */
+  readonly coversAllNodes?: () => boolean;
   /** Null until this DC has looked for servers that share a node. */
   readonly shared?: () => readonly Finding[] | null;
   /** The reachable nodes that have an empty store. */
@@ -170,7 +172,7 @@ export class ProblemReporter {
       ...(unready() ?? announced.filter(isOfReadiness)),
       ...(shared?.() ?? announced.filter(({ kind }) => kind === "shared-node")),
     ];
-    const isComplete = unready() !== null;
+    const isComplete = this.#sources.coversAllNodes?.() ?? false;
     const present = new Set(found.map(conditionKey));
     // A record outlasts its cause. The end of a grace period or acceptance then raises no alert
     const asBefore = (one: Recorded): Recorded => {
@@ -201,7 +203,7 @@ export class ProblemReporter {
 
   /**
    * A state that the upgrade accepted counts again if it ends and is set anew. `found` is not
-   * complete before the readiness has been evaluated.
+   * complete before the readiness of all nodes has been evaluated.
    */
   #dropEndedAcceptances(found: readonly Finding[], atMs: WallMs, isComplete: boolean): void {
     const { version: expected = 0, text } =

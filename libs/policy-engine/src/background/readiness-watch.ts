@@ -65,6 +65,15 @@ export class ReadinessWatch {
     return this.#findings;
   }
 
+  /** False until an evaluation has had the checks of all nodes. */
+  get coversAllNodes(): boolean {
+    if (this.#readiness === null) return false;
+    const { unavailable, nodeChecks } = this.#readiness;
+    return (
+      nodeChecks?.unchecked.length === 0 && unavailable.every(({ state }) => state !== "offline")
+    );
+  }
+
   tick(): void {
     const { engine, timers } = this.#context;
     const nowMs = timers.nowMs();

@@ -209,7 +209,7 @@ test.each<[string, Site, RegExp]>([
   [
     "a service that is confined to a room",
     { watchdog: "hardware", constraints: bans("web") },
-    /^domain-loss: After the loss of room-a, web would stay down/,
+    /^no-failover: After the loss of room-a, web would stay down/,
   ],
 ])("the conditions with %s", (_, site, want) => {
   const input = inputOf(site);

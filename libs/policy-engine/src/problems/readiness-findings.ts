@@ -61,7 +61,7 @@ function domainFindings({ domains }: Readiness): readonly Finding[] {
     cause: shortened(first.cause),
     example: first.name,
   };
-  return [finding(worst === ofCluster ? "domain-loss/cluster" : "domain-loss/placement", facts)];
+  return [finding(worst === ofCluster ? "domain-loss" : "no-failover/domain", facts)];
 }
 
 function shortened(cause: string): string {

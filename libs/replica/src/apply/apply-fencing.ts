@@ -209,7 +209,7 @@ function settleFenced(
   const { order: _done, absent: _known, isCutOff: _settled, isIsolated: _was, ...rest } = record;
   const ended = { condition: "fenced", session: null, reportSequence: 0, sinceMs: atMs } as const;
   replica.nodes.set(target, { ...rest, ...ended, ...(isIsolated === true ? { isIsolated } : {}) });
-  noteLostCopies(replica, target);
+  if (record.condition !== "left") noteLostCopies(replica, target);
   releaseNode(replica, target);
   replica.cib = changeNodeState(replica.cib, target, (state) =>
     setNodeStatus(clearHistory(state), "down"),
