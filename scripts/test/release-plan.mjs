@@ -7,7 +7,7 @@ import { GROUPS, SUITES, named } from "./suites.mjs";
  * The first commit with all features of this version. While package.json has another version, only
  * results of the current tree count.
  */
-export const FEATURE_FREEZE = { version: "0.7.0", commit: "d8e1901cf3" };
+export const FEATURE_FREEZE = { version: "0.8.0", commit: "21c378c73f" };
 export const GATE_MINUTES_MAX = 90;
 export const SHARD_MINUTES_MAX = 80;
 /** This many consecutive seeds run every repetition. */
