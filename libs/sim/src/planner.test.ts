@@ -405,21 +405,26 @@ test("a removed order still covers a user that was started by hand in maintenanc
   ]);
 });
 
-test("a removed order still covers a user whose probe after the maintenance is in progress", () => {
+test("so it does if the maintenance is that of the node", () => {
   const site = settled(
-    primitive("db") + primitive("slow") + primitive("app", { maintenance: true }),
-    order("db", "app") + order("db", "slow") + prefer("db", "n1", 100),
+    primitive("db") + primitive("app", { "target-role": "Stopped" }),
+    order("db", "app") + prefer("db", "n1", 100),
   );
-  site.takesMs = ({ resource, task }) =>
-    ({ "slow stop": 5_000, "app monitor": 2_000 })[`${resource} ${task}`] ?? 50;
+  site.takesMs = ({ resource, task }) => (resource === "app" && task === "stop" ? 5_000 : 50);
+  const maintain = (maintenance: boolean): void =>
+    site.modify(
+      "nodes",
+      `<node id="n1" uname="n1">${pairs("instance_attributes", "m", { maintenance })}</node>`,
+    );
+  maintain(true);
+  site.run(1_000);
   site.node("n1").agents.active.add("app");
-  site.meta("app", { maintenance: false });
-  site.run(500);
   edit(site, (xml) =>
     xml.replace(/<rsc_order id="o-db-app"[^>]*>/, "").replace('score="100"', 'score="-INFINITY"'),
   );
-  expect(site.changes(30_000).filter((one) => /^stop (app|db)/.test(one))).toEqual([
-    "stop app@n1",
-    "stop db@n1",
-  ]);
+  maintain(false);
+  site.run(3_000);
+  expect([site.on("app"), site.on("db")]).toEqual([["n1"], ["n1"]]);
+  site.run(10_000);
+  expect([site.on("app"), site.on("db")]).toEqual([[], ["n2"]]);
 });

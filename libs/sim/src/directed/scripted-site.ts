@@ -149,7 +149,7 @@ export class ScriptedSite {
     this.send({ kind: "cleanup", resource, node });
   }
 
-  modify(section: "resources" | "constraints" | "crm_config", xml: string): void {
+  modify(section: "resources" | "constraints" | "crm_config" | "nodes", xml: string): void {
     const operation = { kind: "modify", section, xml, parentId: null, allowCreate: true } as const;
     this.send({ kind: "cib", operation });
   }

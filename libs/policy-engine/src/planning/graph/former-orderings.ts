@@ -1,5 +1,6 @@
 /** Makes the stops and demotions of a graph keep the orders that a recent change has removed. */
 import type { XmlElement } from "@quorate/cib";
+import { isProbe } from "@quorate/executor";
 import { type Role, formerUses, gainOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
 import {
@@ -31,6 +32,20 @@ export function formerEdges({ actions }: Graph, configuration: XmlElement): read
         .flatMap((user) => endsOf(user, userRole))
         .map((first) => ({ first: first.id, next: next.id, isBinding })),
     ),
+  );
+}
+
+/** Makes a provider's stop or demotion wait for the probes that may find a former user beside it. */
+export function formerProbeEdges({ actions }: Graph, configuration: XmlElement): readonly Edge[] {
+  const uses = formerUses(configuration);
+  if (uses.size === 0) return [];
+  const operations = actions.filter(isOperation);
+  const probes = Map.groupBy(operations.filter(isProbe), ({ resource }) => configuredId(resource));
+  return operations.filter(isLowering).flatMap(({ id: next, resource, node }) =>
+    (uses.get(configuredId(resource)) ?? [])
+      .flatMap(({ users, isBinding }) => (isBinding ? users : []))
+      .flatMap((user) => probes.get(user) ?? [])
+      .flatMap((probe) => (probe.node === node ? { first: probe.id, next } : [])),
   );
 }
 

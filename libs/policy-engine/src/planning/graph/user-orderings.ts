@@ -6,7 +6,7 @@ import { configuredId } from "@quorate/replica";
 import type { Decision } from "@quorate/scheduler";
 import { type Action, type Edge, type Graph, withEdges } from "@quorate/transition";
 import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
-import { formerEdges, withBindingEdges } from "./former-orderings.ts";
+import { formerEdges, formerProbeEdges, withBindingEdges } from "./former-orderings.ts";
 
 /** A user that the decision leaves running, or that it can stop only afterwards. */
 export interface Conflict {
@@ -68,6 +68,7 @@ export function orderUsersFirst(decision: Decision, configuration: XmlElement): 
     ...users.flatMap(({ edge }) => edge ?? []),
     ...returns,
     ...former,
+    ...formerProbeEdges(graph, configuration),
   ]);
   const conflicts = users.filter(({ edge }) => edge === undefined || ordered.rejected.has(edge));
   // A user that would migrate onto the node before the step must stop on its source instead
