@@ -3,7 +3,7 @@
  * A rule on a node attribute, a node's health and the ban of DRBD's handler react to faults. To
  * unmanage a resource stops nothing, so it is no such request either.
  */
-import { PREFER_TAG, type XmlElement, parseScore, readMeta } from "@quorate/cib";
+import { PREFER_TAG, type XmlElement, isTrue, parseScore, readMeta } from "@quorate/cib";
 import { isSameNode } from "@quorate/core";
 import {
   type Cluster,
@@ -116,8 +116,13 @@ function isFixed(cluster: Cluster, id: string): boolean {
 
 /** A fence device serves no client, so it may wait for a node that was shut down on purpose. */
 function isWithdrawn(leaf: Resource, node: Node): boolean {
-  const { standby, standbyOnFail, maintenance, shutdown } = node;
-  return (standby && !standbyOnFail) || maintenance || (shutdown && isFenceDevice(leaf));
+  const { standby, standbyOnFail, pending, attributes, rolling, maintenance, shutdown } = node;
+  // The scheduler treats every joining node as in standby
+  const isRequested =
+    !pending || isTrue(attributes.get("standby") ?? null) || rolling?.isDrained === true;
+  return (
+    (standby && isRequested && !standbyOnFail) || maintenance || (shutdown && isFenceDevice(leaf))
+  );
 }
 
 /** True if `clone-node-max` leaves no room on the node for this instance of a unique clone. */
