@@ -33,6 +33,7 @@ test("starts and recurring monitors that hang together leave a slot for a stop",
     const job = queues.takeNext();
     if (job !== null) queues.begin({ operation: job.operation, repeat: false });
   }
+  queues.add({ operation: operationOf("promote", "sql"), acceptedAtMs: 0, expiresAtMs: null });
   queues.add({ operation: operationOf("stop", "db"), acceptedAtMs: 0, expiresAtMs: null });
   expect(queues.takeNext()?.operation.task).toBe("stop");
 });

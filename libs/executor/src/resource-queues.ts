@@ -93,8 +93,9 @@ export class ResourceQueues {
     return !this.#isLastSlot(runs) && repeats.length < Math.ceil(this.#parallelMax / 2);
   }
 
+  /** Of two or more reserved slots, the last is only for a stop or demotion. */
   #isLastSlot(active: readonly Run[]): boolean {
-    return this.#parallelMax >= RESERVE_EVERY && active.length === this.#parallelMax - 1;
+    return this.#parallelMax >= 2 * RESERVE_EVERY && active.length === this.#parallelMax - 1;
   }
 
   hasWaiting(resource: ResourceId): boolean {
@@ -118,13 +119,15 @@ export class ResourceQueues {
     if (!this.hasFreeSlot(false)) return null;
     const active = this.runs().filter((run) => !this.#isPaused(run));
     const mayStart =
-      !this.#isLastSlot(active) &&
       active.filter(isStartOrProbe).length <
-        this.#parallelMax - Math.floor(this.#parallelMax / RESERVE_EVERY);
+      this.#parallelMax - Math.floor(this.#parallelMax / RESERVE_EVERY);
+    const isLastSlot = this.#isLastSlot(active);
     let first: ResourceQueue | null = null;
     for (const queue of this.#queues.values()) {
       if (queue.run !== null || queue.blockedBy !== null || queue.waiting.length === 0) continue;
-      if (!mayStart && isStartOrProbe(queue.waiting[0]!.job)) continue;
+      const { job } = queue.waiting[0]!;
+      if (!mayStart && isStartOrProbe(job)) continue;
+      if (isLastSlot && !["stop", "demote"].includes(job.operation.task)) continue;
       if (first === null || queue.waiting[0]!.ordinal < first.waiting[0]!.ordinal) first = queue;
     }
     const job = first?.waiting.shift()?.job ?? null;
