@@ -25,7 +25,7 @@ import { UnhealedFault } from "./faults/unhealed-fault.ts";
 import type { Standing } from "./matrix/judge.ts";
 import type { FaultId } from "./matrix/table.ts";
 import { calmWorld, runCalmly } from "./sites/calm-run.ts";
-import { drawLyingSite } from "./sites/draw-lying-site.ts";
+import { drawLyingSite, withCrowd } from "./sites/draw-lying-site.ts";
 import { drawGuestSite, isGuestSeed } from "./sites/draw-guest-site.ts";
 import { drawDiskSite, isDiskSeed } from "./sites/draw-disk-site.ts";
 import { drawPairedSite, isPairedSeed } from "./sites/draw-paired-site.ts";
@@ -184,7 +184,7 @@ export function runScenario(options: ScenarioOptions): ScenarioResult {
     if (given === null) return play(options);
     if (given.hasLyingScheduler !== true) return playSite(options, given);
     // Lies may keep a service down, so convergence is not demanded
-    const result = playSite({ ...options, ...NO_EXTRAS }, given);
+    const result = playSite({ ...options, ...NO_EXTRAS, crowded: options.crowded === true }, given);
     return result.violation?.startsWith("invariant 7") ? { ...result, violation: null } : result;
   } finally {
     undo();
@@ -195,12 +195,15 @@ function playSite(options: ScenarioOptions, site: Site): ScenarioResult {
   if (site.kind === "faults") return play({ ...options, site, nodes: site.nodes });
   const { seed, mutation = null } = options;
   const world = calmWorld(site, seed, mutation);
+  if (options.crowded === true && site.hasLyingScheduler === true)
+    killGatheringExecutors(world, new Prng(seed ^ 0x6a7_4e2), FAULTS_MS);
   const outcome = outcomeOf(world, () => runCalmly(world, site));
   return { seed, profile: site.kind, site, standing: null, ...outcome };
 }
 
 /** Returns null if the run has no site, or draws it together with its faults. */
-function chooseSite({ seed, site = null, twoNodes, nodes }: ScenarioOptions): Site | null {
+function chooseSite(options: ScenarioOptions): Site | null {
+  const { seed, site = null, twoNodes, nodes, crowded } = options;
   const size = twoNodes === true ? 2 : nodes;
   if (site === "pairs" || (site === "random" && size === undefined && isPairedSeed(seed)))
     return drawPairedSite(seed, nodes);
@@ -208,7 +211,8 @@ function chooseSite({ seed, site = null, twoNodes, nodes }: ScenarioOptions): Si
     return drawDiskSite(seed, size);
   if (site === "guests" || (site === "random" && size === undefined && isGuestSeed(seed)))
     return drawGuestSite(seed, size);
-  if (site === "lying") return drawLyingSite(seed, size);
+  if (site === "lying")
+    return crowded === true ? withCrowd(drawLyingSite(seed, size)) : drawLyingSite(seed, size);
   if (site === "random") return drawCalmSite(seed, size);
   return site === "with-faults" ? null : site;
 }
@@ -344,7 +348,8 @@ function play({
   const outcome = outcomeOf(world, () => {
     for (const node of world.nodes.values())
       world.queue.after(shape.below(1_500), () => node.powerOn());
-    if (isCrowded) killGatheringExecutors(world, new Prng(seed ^ 0x6a7_4e2), FAULTS_MS);
+    if (isCrowded || (crowded && site?.hasLyingScheduler === true))
+      killGatheringExecutors(world, new Prng(seed ^ 0x6a7_4e2), FAULTS_MS);
     world.run(4_000 + shape.below(4_000));
     if (idleMode) awaitIdleMode(world);
     if (profile === "recovery") {

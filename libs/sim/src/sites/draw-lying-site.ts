@@ -5,6 +5,7 @@ import { drawSite } from "./draw-site.ts";
 import { type Site, nodeNames } from "./site.ts";
 
 /** Longer than `pause-tolerance`: the node is lost while its resources are still active. */
+const CROWD_PER_NODE = 8;
 const FROZEN_MS = 9_000;
 
 export function drawLyingSite(seed: number, wanted?: number): Site {
@@ -16,4 +17,13 @@ export function drawLyingSite(seed: number, wanted?: number): Site {
   const freeze = `${dice.below(8_000)} pause ${dice.oneOf(nodeNames(nodes))} ${FROZEN_MS}`;
   const script = !hasFaults && dice.percent(50) ? [freeze, ...site.script] : site.script;
   return { ...site, script, hasLyingScheduler: true };
+}
+
+/** Adds independent services, which make the executors busy enough to gather their results. */
+export function withCrowd(site: Site): Site {
+  const extras = Array.from({ length: CROWD_PER_NODE * site.nodes }, (_, at) => ({
+    id: `extra${at + 1}`,
+    agent: "Service" as const,
+  }));
+  return { ...site, resources: [...site.resources, ...extras] };
 }
