@@ -162,19 +162,25 @@ export function compareEntries(a: HistoryEntry, b: HistoryEntry, sameNodeAssumed
   if (sameNode && a.callId >= 0 && a.callId < b.callId) return -1;
   if (sameNode && b.callId >= 0 && a.callId > b.callId) return 1;
   if (a.callId < 0 || b.callId < 0) return comparePending(a, b);
-  return compareOwnTransitions(a, b) || compareTimes(a.changedAt, b.changedAt);
+  const { order = 0, isOneDc = false } = compareOwnTransitions(a, b) ?? {};
+  return (isOneDc ? order : 0) || compareTimes(a.changedAt, b.changedAt) || order;
 }
 
 /**
- * Compares two results that one DC of Quorate has asked for, or returns 0. Dates are too coarse for
+ * Compares two results that Quorate has asked for, or returns null. Dates are too coarse for
  * them: the stop that follows a failed migration usually ends within the same second. Pacemaker
  * compares call ids there, but Quorate's history does not keep a `migrate_to` beside a later stop.
+ * A new DC continues the numbers, but may repeat uncommitted ones, so they then only break a tie.
  */
-function compareOwnTransitions(a: HistoryEntry, b: HistoryEntry): number {
+function compareOwnTransitions(
+  a: HistoryEntry,
+  b: HistoryEntry,
+): { readonly order: number; readonly isOneDc: boolean } | null {
   const isOwn = ({ element }: HistoryEntry): boolean =>
     element.attributes["crm-debug-origin"] === "quorate";
   const [own, other] = isOwn(a) && isOwn(b) ? [transitionOf(a), transitionOf(b)] : [null, null];
-  return own === null || other === null || own.uuid !== other.uuid ? 0 : own.number - other.number;
+  if (own === null || other === null) return null;
+  return { order: own.number - other.number, isOneDc: own.uuid === other.uuid };
 }
 
 function compareTimes(a: number | null, b: number | null): number {
