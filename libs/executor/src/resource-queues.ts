@@ -93,7 +93,7 @@ export class ResourceQueues {
     return !this.#isLastSlot(runs) && repeats.length < Math.ceil(this.#parallelMax / 2);
   }
 
-  /** Of two or more reserved slots, the last is only for a stop or demotion. */
+  /** Of two or more reserved slots, the last is only for a stop, a demotion or their notifications. */
   #isLastSlot(active: readonly Run[]): boolean {
     return this.#parallelMax >= 2 * RESERVE_EVERY && active.length === this.#parallelMax - 1;
   }
@@ -127,7 +127,7 @@ export class ResourceQueues {
       if (queue.run !== null || queue.blockedBy !== null || queue.waiting.length === 0) continue;
       const { job } = queue.waiting[0]!;
       if (!mayStart && isStartOrProbe(job)) continue;
-      if (isLastSlot && !["stop", "demote"].includes(job.operation.task)) continue;
+      if (isLastSlot && !["stop", "demote", "notify"].includes(job.operation.task)) continue;
       if (first === null || queue.waiting[0]!.ordinal < first.waiting[0]!.ordinal) first = queue;
     }
     const job = first?.waiting.shift()?.job ?? null;

@@ -261,6 +261,22 @@ test.each([
   expect(site.changes(changedMs)).toEqual(expected);
 });
 
+test.each([3, 2])("a third node's standby completes beside a move, with clone-max=%i", (most) => {
+  const site = hosts({
+    resources: clone("fs", { "clone-max": most }) + guest("vm"),
+    constraints: order("fs-clone", "vm") + beside("vm", "fs-clone"),
+  });
+  site.attribute("n2", "standby", "on");
+  site.run(5_000);
+  const changedMs = site.now;
+  site.attribute("n2", "standby", null);
+  site.attribute("n3", "standby", "on");
+  moveToN2(site);
+  site.run(10_000);
+  expect([site.on("vm"), site.on("fs")]).toEqual([["n2"], ["n1", "n2"]]);
+  if (most === 3) expect(site.changes(changedMs)).not.toContain("start vm@n2");
+});
+
 describe("beside other resources and settings", () => {
   const uses = (id: string, provider: string): string => order(provider, id) + beside(id, provider);
   const ON_STORAGE = { resources: clone("fs") + guest("vm"), constraints: uses("vm", "fs-clone") };

@@ -20,14 +20,21 @@ export function pinsForMigrations(draft: Draft): readonly Restriction[] {
   return healthyGuests(draft).flatMap((guest): readonly Restriction[] => {
     const own = graph.actions.filter(isOperation).filter((one) => one.resource === guest.resource);
     const has = (wanted: string): boolean => own.some(({ task }) => task === wanted);
-    if (!has("stop") || has("migrate_to")) return [];
-    const reason = `a guest has yet to migrate from ${guest.node}`;
-    const starts = own.filter(({ task, node }) => task === "start" && node !== guest.node);
-    if (starts.length === 0 && !emptied.includes(guest.node)) return [];
+    const isEvacuee = emptied.includes(guest.node);
+    // Under the pins, a guest that need not leave may find no other node, and stay
+    const isLeaving = isEvacuee
+      ? has("stop")
+      : startsElsewhere(guest, draft.unrestricted.graph).length > 0;
+    if (!isLeaving || has("migrate_to")) return [];
+    const reason = `${isEvacuee ? "a guest" : guest.resource} has yet to migrate from ${guest.node}`;
     if (draft.restrictions.some((one) => one.reason === reason))
       return [{ kind: "stop", ...guest, reason: "it cannot migrate", supersedes: reason }];
-    return stopsBefore(starts, graph)
-      .filter((one) => emptied.includes(one.node) && isPlainInstance(one, draft))
+    // Only its own migrations count against the deadline of a node that shuts down
+    const mayWait = (node: string): boolean => node === guest.node || draft.mayPin(node);
+    return stopsBefore(startsElsewhere(guest, graph), graph)
+      .filter(
+        (one) => emptied.includes(one.node) && mayWait(one.node) && isPlainInstance(one, draft),
+      )
       .map(({ resource, node }) => ({ kind: "pin", resource, node, reason, isInterim: true }));
   });
 }
@@ -40,6 +47,12 @@ function healthyGuests({ decision }: Draft): readonly Place[] {
       return unclean ? [] : { resource: id, node: name };
     },
   );
+}
+
+function startsElsewhere({ resource, node }: Place, { actions }: Graph): OperationAction[] {
+  return actions
+    .filter(isOperation)
+    .filter((one) => one.task === "start" && one.resource === resource && one.node !== node);
 }
 
 function stopsBefore(starts: readonly OperationAction[], { actions }: Graph): OperationAction[] {
