@@ -31,6 +31,8 @@ export class NodeExchange {
   readonly #judge: SiteJudge;
   /** The node on which the administrator works. There is one at a time. */
   #node: SimNode | null = null;
+  /** The judge's name for the machine that runs on after its replacement. */
+  #oldMachine: string | null = null;
 
   constructor(world: World, judge: SiteJudge) {
     this.#world = world;
@@ -48,6 +50,12 @@ export class NodeExchange {
   /** Puts a new machine in the node's place. If the node has left, the old machine runs on. */
   replaceMachine(node: SimNode): void {
     this.#begin(node, this.#replaceMachine(node));
+  }
+
+  /** The old machine and its successor share the node's outlet, as they do in a fencing. */
+  onOutletOff(node: string): void {
+    if (this.#oldMachine !== null && node === this.current)
+      this.#judge.onPowerLoss(this.#oldMachine);
   }
 
   /** Empties the store of a node whose resources and other services keep running. */
@@ -88,6 +96,7 @@ export class NodeExchange {
 
   *#replaceMachine(node: SimNode): Task {
     const old = this.#judge.onMachineReplaced(node.name);
+    this.#oldMachine = old;
     switchOff(node);
     node.swapDisk();
     switchOn(node);
@@ -96,6 +105,7 @@ export class NodeExchange {
     if (this.#isMember(node)) yield FORGOTTEN_MS;
     this.#world.note(`the old machine of ${node.name} is switched off`);
     this.#judge.onPowerLoss(old);
+    this.#oldMachine = null;
     yield* this.#takeIn(node);
   }
 

@@ -33,9 +33,10 @@ export const PAIR_STEPS: Readonly<Record<string, Step>> = {
     weight: 0,
     takes: ["node", ["3000"]],
     scope: "machine",
-    perform({ world }, name, time) {
+    perform({ world, exchange }, name, time) {
       const node = world.nodes.get(name)!;
       world.power.unplug(name);
+      exchange.onOutletOff(name);
       node.powerOff();
       world.queue.after(Number(time), () => node.powerOn());
     },
