@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { DEBIAN_12 } from "@quorate/fixtures/debian-release";
-import { readToolOptions, whole } from "../../../../scripts/parse-dev-script-options.ts";
+import { listOf, readToolOptions, whole } from "../../../../scripts/parse-dev-script-options.ts";
 import { makeImages } from "../../systemd/machines/images.ts";
 import { startPrivateProcess } from "../../testbed/private-process.ts";
 import { launch } from "../launcher.ts";
@@ -13,7 +13,11 @@ import { median, ratioText, seconds, spreadText, table } from "../table.ts";
 import { SYSTEMS, type System } from "./managers.ts";
 import type { Trial, Trials } from "./trials.ts";
 
-const HELP = "npm run bench -- guests [--runs N]    N trials of each case (3)\n";
+const HELP = `npm run bench -- guests [OPTIONS]
+
+  --cases LIST  kill,power-cut
+  --runs N      the trials of each case (3)
+`;
 const PROGRAM = join(import.meta.dirname, "trials.ts");
 const CASES = [
   ["kill", "QEMU is killed"],
@@ -22,6 +26,7 @@ const CASES = [
 const GOAL_RATIO = 0.25;
 
 const options = readToolOptions({
+  cases: { type: "string", default: "kill,power-cut" },
   runs: { type: "string", default: "3" },
   help: { type: "boolean", default: false },
 });
@@ -30,6 +35,12 @@ if (options.help) {
   process.exit(0);
 }
 const runs = whole("--runs", options.runs, 1);
+const faults = listOf(
+  "--cases",
+  options.cases,
+  CASES.map(([fault]) => fault),
+);
+const cases = CASES.filter(([fault]) => faults.includes(fault));
 const samples: { system: System; fault: Trial["fault"]; outageMs: number }[] = [];
 
 await launch(["systemd"], async (runDir) => {
@@ -49,7 +60,7 @@ await launch(["systemd"], async (runDir) => {
   await runTrials();
 });
 printReport(
-  table([["outage in s", ...SYSTEMS, "ratio", `goal ${GOAL_RATIO}`], ...CASES.map(rowOf)]),
+  table([["outage in s", ...SYSTEMS, "ratio", `goal ${GOAL_RATIO}`], ...cases.map(rowOf)]),
 );
 
 /** The clusters recover together, but are measured in turn, because they share the CPU. */
@@ -59,7 +70,7 @@ async function runTrials(): Promise<void> {
     ...startPrivateProcess<Trials>(PROGRAM, { system }),
   }));
   try {
-    for (const [fault] of CASES) {
+    for (const [fault] of cases) {
       for (let run = 0; run < runs; run += 1) {
         await Promise.all(clusters.map(({ call }) => call("prepare")));
         for (const { system, call } of clusters) {
