@@ -25,8 +25,8 @@ function bench(size: number, options: Partial<ScriptedSiteOptions> = {}) {
 }
 
 test.each([
-  // A simulated executor runs 8 agents at once, and the built-in limit is 4
-  { takesMs: 50, properties: {}, most: 8 },
+  // A simulated executor runs 8 agents at once, of which 7 may start. The built-in limit is 4
+  { takesMs: 50, properties: {}, most: 7 },
   { takesMs: 400, properties: {}, most: 4 },
   { takesMs: 50, properties: { "node-action-limit": 3 }, most: 3 },
   { takesMs: 50, properties: { "batch-limit": 5 }, most: 5 },

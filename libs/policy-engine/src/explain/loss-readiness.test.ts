@@ -2,7 +2,7 @@ import { type Cib, WATCHDOG_ATTRIBUTE, checkCib, parseCib } from "@quorate/cib";
 import type { Copy } from "@quorate/health";
 import { schedule, simulateGraph } from "@quorate/scheduler";
 import { expect, test } from "vitest";
-import { readinessFindings } from "../problems/readiness-findings.ts";
+import { readinessFindings } from "./readiness-findings.ts";
 import type { ReadinessInput } from "./readiness-input.ts";
 import type { LossReadiness } from "./readiness-report.ts";
 import { evaluateLoss, evaluateReadiness } from "./readiness.ts";

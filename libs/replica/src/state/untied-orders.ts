@@ -2,7 +2,6 @@
 import { type Cib, type XmlElement, configurationOf } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import type { HolderLedger } from "./holder-ledger.ts";
-import type { Rechecks } from "./ledger-notes.ts";
 import { maintenanceSettings } from "./maintenance-settings.ts";
 import { keepsAllOrders } from "./order-changes.ts";
 import { type LinkEnd, type OrderLink, orderLinks } from "./order-links.ts";
@@ -26,7 +25,9 @@ export interface UntiedOrder {
 export interface ChangedState {
   readonly cib: Cib;
   readonly ledger: HolderLedger;
-  readonly notes: { readonly rechecks: Rechecks };
+  readonly notes: {
+    readonly rechecks: Record<"primitives" | "nodes", ReadonlyMap<string, number>>;
+  };
   index: ResourceIndex | null;
 }
 

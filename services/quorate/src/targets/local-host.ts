@@ -40,7 +40,7 @@ import { fetchNodeEvidence } from "./node-evidence.ts";
 import { hasNode } from "./planned-by-command.ts";
 import { isRunByAgent } from "./run-by-agent.ts";
 import { warnOfHolds } from "./hold-warnings.ts";
-import { witnessesAmong } from "./witnesses.ts";
+import { environmentWith, witnessesAmong } from "./witnesses.ts";
 
 /** With `validates`, the agents of a running cluster validate the parameters that have changed. */
 export function localHost(
@@ -67,10 +67,10 @@ export function localHost(
       const part = touchedPart({ before, after });
       const evidence = await fetchNodeEvidence(client, part);
       const change = { ...part, isLive, validates: validates && isLive, mayWrite: !dryRun };
-      const findings = await reviewChange(
-        { ...environment, witnesses },
-        { ...change, ...evidence },
-      );
+      const findings = await reviewChange(environmentWith(cli, witnesses), {
+        ...change,
+        ...evidence,
+      });
       if (findings.some((one) => one.severity === "error" || one.mistake !== undefined))
         await refuseIfForbidden(client, after);
       return [...(isLive ? await unknownNodes(client, before, after) : []), ...findings];

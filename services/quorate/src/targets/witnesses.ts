@@ -1,7 +1,7 @@
 /** Asks a running cluster for its witnesses, which need no fence device. No CIB identifies them. */
 import type { Checked } from "@quorate/agent-discovery";
 import { type XmlElement, attribute, child, configuredNodes } from "@quorate/cib";
-import type { Cli } from "@quorate/cli";
+import { type Cli, CommandFailure } from "@quorate/cli";
 import { type NodeName, isQuorateError } from "@quorate/core";
 import { fencingWarnings } from "@quorate/fencing-gateway";
 import { isWitness } from "@quorate/wire";
@@ -17,6 +17,14 @@ export async function checkWithWitnesses(
   return witnesses.length === 0 ? checked : check(witnesses);
 }
 
+/** The agents' answers are cached by environment, so a copy is made only if it is needed. */
+export function environmentWith(
+  { environment }: Cli,
+  witnesses: readonly NodeName[],
+): Cli["environment"] & { readonly witnesses?: readonly NodeName[] } {
+  return witnesses.length === 0 ? environment : { ...environment, witnesses };
+}
+
 /** A witness never joins, so a live CIB whose nodes have all joined needs no request. */
 export async function witnessesAmong(cli: Cli, root: XmlElement): Promise<readonly NodeName[]> {
   const states = child(root, "status")?.children ?? [];
@@ -24,13 +32,13 @@ export async function witnessesAmong(cli: Cli, root: XmlElement): Promise<readon
   return joined.length < configuredNodes(root).length ? fetchWitnesses(cli) : [];
 }
 
-/** If the cluster does not answer, the warnings stay. */
+/** If no cluster answers, the warnings stay. */
 async function fetchWitnesses(cli: Cli): Promise<readonly NodeName[]> {
   try {
     const { nodes } = await (await cli.client()).status();
     return nodes.filter(isWitness).map(({ name }) => name);
   } catch (error) {
-    if (isQuorateError(error)) return [];
+    if (isQuorateError(error) || error instanceof CommandFailure) return [];
     throw error;
   }
 }

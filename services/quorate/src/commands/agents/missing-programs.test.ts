@@ -48,6 +48,7 @@ async function quorate(args: readonly string[], running = ""): Promise<string> {
   const client = {
     cibQuery: async () => ({ xml: running }),
     cibApply: async () => ({ version: { adminEpoch: 0, epoch: 5, numUpdates: 0 } }),
+    status: async () => ({ nodes: [] }),
     close: () => {},
   } as unknown as QuorateClient;
   const environment = fakeCliEnvironment({

@@ -9,7 +9,7 @@ import { checkCib, checkRunningCib } from "@quorate/agent-discovery";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
 import { addCibHistoryCommands } from "./cib-history.ts";
 import { agentHint } from "./suggest-faster-agents.ts";
-import { checkWithWitnesses } from "../../targets/witnesses.ts";
+import { checkWithWitnesses, environmentWith } from "../../targets/witnesses.ts";
 
 const SECTIONS: readonly CibSection[] = [
   "all",
@@ -95,7 +95,7 @@ export async function verifyCib(
       : await readInputFile(file, cli.environment);
   const name = file === undefined ? "live CIB" : file === "-" ? "standard input" : file;
   const check = (witnesses: readonly string[]): ReturnType<typeof checkCib> => {
-    const environment = { ...cli.environment, witnesses };
+    const environment = environmentWith(cli, witnesses);
     return file === undefined
       ? checkRunningCib(environment, text)
       : checkCib(environment, text, live);

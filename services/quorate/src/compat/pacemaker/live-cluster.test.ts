@@ -250,7 +250,7 @@ test("crm_verify without arguments checks the live CIB, as in Heartbeat 2", asyn
   expect(await run(["crm_verify"])).toBe(exit);
   expect(errors).toBe(checked);
   expect(checked).toContain("live CIB");
-  expect(calls).toStrictEqual(["query", "query"]);
+  expect(calls).toStrictEqual(["query", "status", "query", "status"]);
 });
 
 describe("output", () => {

@@ -31,7 +31,7 @@ import { twoNodeWarnings } from "../../commands/configuration/two-node-warnings.
 import { type MachineFacts, MissingFact } from "./machine-facts.ts";
 import { pcsWorld } from "./world.ts";
 import { warnOfHolds } from "../../targets/hold-warnings.ts";
-import { witnessesAmong } from "../../targets/witnesses.ts";
+import { environmentWith, witnessesAmong } from "../../targets/witnesses.ts";
 
 /** The most agents and files that one step may ask for. */
 const FACTS_MAX = 100;
@@ -89,7 +89,7 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
       const evidence = await fetchNodeEvidence(target.client, { before, after: root });
       const change = { before, after: root, isLive, mayWrite: isLive, ...evidence };
       const witnesses = isLive ? await witnessesAmong(cli, before) : [];
-      const issues = [...(await introducedIssues({ ...cli.environment, witnesses }, change))];
+      const issues = [...(await introducedIssues(environmentWith(cli, witnesses), change))];
       const validated = plan.validatesAgents === true ? changedResources(before, root) : [];
       const { wrong, doubtful, unchecked } = await refusals(
         cli.environment,

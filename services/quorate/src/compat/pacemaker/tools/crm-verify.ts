@@ -7,7 +7,7 @@ import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { wantsXml, writeAnswer } from "../output.ts";
 import { type CrmTool, type GivenFlags, type Usage, differs, works } from "../tool.ts";
 import { readInput } from "../xml-input.ts";
-import { checkWithWitnesses } from "../../../targets/witnesses.ts";
+import { checkWithWitnesses, environmentWith } from "../../../targets/witnesses.ts";
 
 const FLAGS = {
   live: differs("-L, --live-check", "check the live CIB", "this is also the default"),
@@ -46,7 +46,7 @@ export const CRM_VERIFY: CrmTool = {
     const isLive = input === null && cibFile === null;
     const { issues } = await (isLive
       ? checkWithWitnesses(cli, (witnesses) =>
-          checkRunningCib({ ...cli.environment, witnesses }, text),
+          checkRunningCib(environmentWith(cli, witnesses), text),
         )
       : checkCib(cli.environment, text, false));
     const errors = issues.filter(({ severity }) => severity === "error");

@@ -1,12 +1,7 @@
 /** Turns the obstacles that an evaluation of the readiness has found into findings. */
 import { type Cib, clusterValue } from "@quorate/cib";
 import { type Finding, finding } from "@quorate/health";
-import {
-  type Obstacle,
-  type Readiness,
-  distinctObstacles,
-  namesText,
-} from "../explain/readiness-report.ts";
+import { type Obstacle, type Readiness, distinctObstacles, namesText } from "./readiness-report.ts";
 
 /** The sources of obstacles that are faults, and that raise no problem of their own. */
 const FAULTS: ReadonlySet<Obstacle["source"]> = new Set(["machine", "wiring", "ledger", "drill"]);
