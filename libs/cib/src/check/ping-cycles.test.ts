@@ -21,3 +21,15 @@ test.each([
     </constraints></configuration><status/></cib>`).value;
   expect(pingCycles(configurationOf(cib.root)).map(({ location }) => location)).toEqual(found);
 });
+
+test("a ping resource that is not cloned is part of a cycle too", () => {
+  const { cib } = parseCib(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1"
+    num_updates="0"><configuration><crm_config/><nodes/>
+    <resources><primitive id="web" class="ocf" provider="heartbeat" type="Dummy"/>
+      <primitive id="ping" class="ocf" provider="pacemaker" type="ping"/></resources>
+    <constraints><rsc_colocation id="apart" rsc="ping" with-rsc="web" score="-INFINITY"/>
+      <rsc_location id="connected" rsc="web"><rule id="r" score="-INFINITY">
+        <expression id="e" attribute="pingd" operation="not_defined"/></rule></rsc_location>
+    </constraints></configuration><status/></cib>`).value;
+  expect(pingCycles(configurationOf(cib.root))).toMatchObject([{ constraint: "apart" }]);
+});

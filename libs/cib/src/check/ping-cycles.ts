@@ -46,7 +46,7 @@ interface Influence {
 
 export const pingCycles: (configuration: XmlElement) => readonly PingCycle[] = memoized(
   (configuration) =>
-    pingClones(configuration)
+    pingsAmong(child(configuration, "resources")?.children ?? [], configuration)
       .filter(({ needs }) => needs.length > 0)
       .flatMap((ping) => {
         const needOf = needsByCause(ping, configuration);
@@ -60,8 +60,13 @@ export const pingCycles: (configuration: XmlElement) => readonly PingCycle[] = m
 
 export function pingClones(configuration: XmlElement): readonly PingClone[] {
   const clones = children(child(configuration, "resources") ?? configuration, "clone");
-  return clones.flatMap((clone) =>
-    children(child(clone, "group") ?? clone, "primitive")
+  return pingsAmong(clones, configuration);
+}
+
+/** A ping resource that is not cloned, as after `unclone`, can be part of a cycle too. */
+function pingsAmong(tops: readonly XmlElement[], configuration: XmlElement): readonly PingClone[] {
+  return tops.flatMap((clone) =>
+    (clone.name === "primitive" ? [clone] : children(child(clone, "group") ?? clone, "primitive"))
       .filter(({ attributes }) => /^pingd?$/i.test(attributes["type"] ?? ""))
       .flatMap((ping) => {
         const attribute = valueOf(ping, "instance_attributes", "name") ?? "pingd";
