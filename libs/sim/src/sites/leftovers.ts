@@ -3,7 +3,7 @@
  * converge. Only failures are cleaned up: a general cleanup would hide a missing probe or monitor.
  */
 import { CLUSTER_STOP_DOCUMENT, type XmlElement, configurationOf } from "@quorate/cib";
-import { type Replica, isOpenRun, transientAttribute } from "@quorate/replica";
+import { type Replica, configuredId, isOpenRun, transientAttribute } from "@quorate/replica";
 import { TYPO } from "./judge/call.ts";
 import { descendants, idOf, named, pairsOf } from "./judge/elements.ts";
 
@@ -53,7 +53,7 @@ export function leftoverDeletions({ cib, deletions }: Replica): string[] {
 export function leftoverRejections({ deletions, notes }: Replica): string[] {
   const deleted = new Set(deletions.flatMap(({ primitives }) => primitives.map(({ id }) => id)));
   return [...notes.doubtful.values()]
-    .filter(({ resource, blocks }) => deleted.has(resource) && blocks === "rejection")
+    .filter(({ resource, blocks }) => deleted.has(configuredId(resource)) && blocks === "rejection")
     .map(({ resource, node }) => `confirm-stopped ${resource} ${node}`);
 }
 

@@ -155,7 +155,9 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
     calls: ["ConfirmStopped"],
     perform(at, resource, node) {
       const { nodes } = at.world;
-      const isActive = [...nodes.get(node)!.active].some((id) => primitiveOf(id) === resource);
+      const isActive = [...nodes.get(node)!.active].some((id) =>
+        [id, primitiveOf(id)].includes(resource),
+      );
       const isChanging = [...nodes.values()].some((one) => one.runningOn(resource) !== null);
       if (isActive || isChanging || at.replica.featureLevel < INTERLOCK_LEVEL) return;
       at.agents.onSeenStopped(node, resource);
