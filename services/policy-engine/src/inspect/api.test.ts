@@ -142,10 +142,10 @@ test("the what-if calls answer an observer without secrets, and change nothing",
   });
   expect(explained.assignments[0]?.candidates).toMatchObject([{ node: "n1", score: -1_000_000 }]);
   expect(budget.resources.map(({ resource }) => resource)).toContain("web");
-  expect(readiness).toMatchObject({
-    verdict: "no",
-    nodes: [{ node: "n1", obstacles: [{ kind: "quorum" }] }],
-  });
+  expect(readiness).toMatchObject({ verdict: "no", nodes: [{ node: "n1" }] });
+  // The node has no executor, so it is still joining, and its resources are down
+  const kinds = new Set(readiness.nodes[0].obstacles.map(({ kind }) => kind));
+  expect([...kinds]).toEqual(["quorum", "down"]);
   expect(JSON.stringify([plain, banned, explained, budget, readiness])).not.toContain(PLANTED);
   expect(await client.readiness({ lose: ["n1"] })).toMatchObject({
     nodes: [],
