@@ -52,10 +52,10 @@ test("the file of 0.7.0 is reloaded", async () => {
   expect(seen.isRunning).toBe(true);
 });
 
-test("a server that rejects the file of 0.6.0 is stopped, for systemd to start it again", async () => {
+test("the file of 0.6.0 stops the server, for systemd to start it again", async () => {
   const { seen, reload } = await startServer();
   reload(NEWER_THAN_060);
-  await expect.poll(() => seen.log, POLL).toContain("Failed to reload");
+  await expect.poll(() => seen.log, POLL).toContain("pool_size cannot be reloaded");
   await expect.poll(() => seen.isRunning, POLL).toBe(false);
 });
 
