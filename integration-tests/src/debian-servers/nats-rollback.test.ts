@@ -22,7 +22,8 @@ async function startServer() {
   symlinkSync(join(await debianServer("nats-server", "trixie"), "usr/sbin/nats-server"), program);
   const [listen, route] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
   const places = { listen, clusterListen: route, routes: [route], storeDir: join(dir, "store") };
-  const current = `# Written by Quorate\n${natsServerConfig({ name: "n1", cluster: "c", ...places })}`;
+  const settings = natsServerConfig({ name: "n1", cluster: "c", ...places });
+  const current = `# Written by Quorate\n${settings}`;
   writeFileSync(file, current);
   const child = spawn(LAUNCHER, [program, file, places.storeDir], { cwd: dir, detached: true });
   const seen = { log: "", isRunning: true };

@@ -93,7 +93,7 @@ export class ResourceQueues {
     return !this.#isLastSlot(runs) && repeats.length < Math.ceil(this.#parallelMax / 2);
   }
 
-  /** Of two or more reserved slots, the last is only for a stop, a demotion or their notifications. */
+  /** With at least two reserved slots, only a stop, demotion or notification gets the last one. */
   #isLastSlot(active: readonly Run[]): boolean {
     return this.#parallelMax >= 2 * RESERVE_EVERY && active.length === this.#parallelMax - 1;
   }

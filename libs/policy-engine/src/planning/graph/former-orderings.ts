@@ -35,7 +35,7 @@ export function formerEdges({ actions }: Graph, configuration: XmlElement): read
   );
 }
 
-/** Makes a provider's stop or demotion wait for the probes that may find a former user beside it. */
+/** Orders a provider's stop or demotion after the probes of its former users on that node. */
 export function formerProbeEdges({ actions }: Graph, configuration: XmlElement): readonly Edge[] {
   const uses = formerUses(configuration);
   if (uses.size === 0) return [];

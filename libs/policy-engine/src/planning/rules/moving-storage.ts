@@ -1,7 +1,7 @@
 /**
- * Lets a guest migrate to a node on which its storage has yet to start. The scheduler would move that
- * clone's instance from a node that is being emptied, and so stop the guest. The instance stays for
- * one transition instead.
+ * Lets a guest migrate to a node on which its storage has yet to start. The scheduler would move
+ * that clone's instance from a node that is being emptied, and so stop the guest. The instance
+ * stays for one transition instead.
  */
 import { configuredId } from "@quorate/replica";
 import { workingStateOf } from "@quorate/scheduler";
@@ -26,7 +26,8 @@ export function pinsForMigrations(draft: Draft): readonly Restriction[] {
       ? has("stop")
       : startsElsewhere(guest, draft.unrestricted.graph).length > 0;
     if (!isLeaving || has("migrate_to")) return [];
-    const reason = `${isEvacuee ? "a guest" : guest.resource} has yet to migrate from ${guest.node}`;
+    const subject = isEvacuee ? "a guest" : guest.resource;
+    const reason = `${subject} has yet to migrate from ${guest.node}`;
     if (draft.restrictions.some((one) => one.reason === reason))
       return [{ kind: "stop", ...guest, reason: "it cannot migrate", supersedes: reason }];
     // Only its own migrations count against the deadline of a node that shuts down
