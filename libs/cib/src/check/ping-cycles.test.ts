@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { configurationOf, parseCib } from "../cib.ts";
 import { pingCycles } from "./ping-cycles.ts";
+import { pingWarnings } from "./ping-warnings.ts";
 
 test.each([
   { cloneMax: 2, score: "-50", found: ["connected"] },
@@ -32,4 +33,24 @@ test("a ping resource that is not cloned is part of a cycle too", () => {
         <expression id="e" attribute="pingd" operation="not_defined"/></rule></rsc_location>
     </constraints></configuration><status/></cib>`).value;
   expect(pingCycles(configurationOf(cib.root))).toMatchObject([{ constraint: "apart" }]);
+});
+
+test.each([
+  { then: "before", found: ["connected"] },
+  { then: "ping", found: ["connected"] },
+  { then: "g", found: ["connected"] },
+  { then: "after", found: [] },
+])("a group with a ping resource, whose $then is ordered after db", ({ then, found }) => {
+  const dummy = (id) => `<primitive id="${id}" class="ocf" provider="heartbeat" type="Dummy"/>`;
+  const { cib } = parseCib(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1"
+    num_updates="0"><configuration><crm_config/><nodes/>
+    <resources>${dummy("db")}<group id="g">${dummy("before")}
+      <primitive id="ping" class="ocf" provider="pacemaker" type="ping"/>
+      ${dummy("after")}</group></resources>
+    <constraints><rsc_order id="o" first="db" then="${then}"/>
+      <rsc_location id="connected" rsc="db"><rule id="r" score="-INFINITY">
+        <expression id="e" attribute="pingd" operation="not_defined"/></rule></rsc_location>
+    </constraints></configuration><status/></cib>`).value;
+  expect(pingCycles(configurationOf(cib.root)).map(({ location }) => location)).toEqual(found);
+  expect(pingWarnings(cib)).toHaveLength(found.length);
 });

@@ -16,8 +16,9 @@ import { INFINITY_SCORE } from "../values.ts";
 import { child, children, descendants } from "../xml/element.ts";
 import { memoized } from "../xml/memoize.ts";
 
-/** A ping clone whose attribute a location constraint reads. */
-export interface PingClone {
+/** A ping resource whose attribute a location constraint reads. It is usually cloned. */
+export interface PingResource {
+  /** The id of its top-level resource. */
   readonly id: string;
   readonly attribute: string;
   /** The attribute's value on a node that reaches all hosts. */
@@ -32,7 +33,7 @@ export interface PingCycle {
   readonly location: string;
   /** The id of the order or colocation that makes the ping clone a dependent. */
   readonly constraint: string;
-  readonly ping: PingClone;
+  readonly ping: PingResource;
 }
 
 /** A change of `from` can change `to`. Each is a top-level resource in a role: `db promoted`. */
@@ -42,11 +43,13 @@ interface Influence {
   readonly constraint: XmlElement;
   /** True if `to` depends on `from`, and may be kept from a node for it. */
   readonly isBinding: boolean;
+  /** Of an order: the primitives that it names. Earlier members of their groups do not restart. */
+  readonly users?: readonly string[];
 }
 
 export const pingCycles: (configuration: XmlElement) => readonly PingCycle[] = memoized(
   (configuration) =>
-    pingsAmong(child(configuration, "resources")?.children ?? [], configuration)
+    pingResources(configuration)
       .filter(({ needs }) => needs.length > 0)
       .flatMap((ping) => {
         const needOf = needsByCause(ping, configuration);
@@ -58,27 +61,24 @@ export const pingCycles: (configuration: XmlElement) => readonly PingCycle[] = m
       }),
 );
 
-export function pingClones(configuration: XmlElement): readonly PingClone[] {
-  const clones = children(child(configuration, "resources") ?? configuration, "clone");
-  return pingsAmong(clones, configuration);
-}
-
-/** A ping resource that is not cloned, as after `unclone`, can be part of a cycle too. */
-function pingsAmong(tops: readonly XmlElement[], configuration: XmlElement): readonly PingClone[] {
-  return tops.flatMap((clone) =>
-    (clone.name === "primitive" ? [clone] : children(child(clone, "group") ?? clone, "primitive"))
-      .filter(({ attributes }) => /^pingd?$/i.test(attributes["type"] ?? ""))
-      .flatMap((ping) => {
-        const attribute = valueOf(ping, "instance_attributes", "name") ?? "pingd";
-        const locations = constraintsNamed(configuration, "rsc_location");
-        const readers = locations.filter((one) => reads(one, attribute));
-        if (readers.length === 0) return [];
-        const needs = influences(configuration).filter(
-          ({ to, isBinding }) => isBinding && to.includes(`${idOf(clone)} started`),
-        );
-        return { id: idOf(clone), attribute, bestValue: bestValueOf(ping), readers, needs };
-      }),
-  );
+export function pingResources(configuration: XmlElement): readonly PingResource[] {
+  return (child(configuration, "resources")?.children ?? []).flatMap((top) => {
+    const members =
+      top.name === "primitive" ? [top] : children(child(top, "group") ?? top, "primitive");
+    return members.flatMap((ping, position) => {
+      if (!/^pingd?$/i.test(ping.attributes["type"] ?? "")) return [];
+      const attribute = valueOf(ping, "instance_attributes", "name") ?? "pingd";
+      const locations = constraintsNamed(configuration, "rsc_location");
+      const readers = locations.filter((one) => reads(one, attribute));
+      if (readers.length === 0) return [];
+      const restartsPing = (id: string): boolean =>
+        members.slice(0, position + 1).some((one) => idOf(one) === id);
+      const needs = influences(configuration)
+        .filter(({ to, isBinding }) => isBinding && to.includes(`${idOf(top)} started`))
+        .filter(({ users }) => users?.some(restartsPing) ?? true);
+      return { id: idOf(top), attribute, bestValue: bestValueOf(ping), readers, needs };
+    });
+  });
 }
 
 const influences = memoized((configuration): readonly Influence[] => {
@@ -92,7 +92,8 @@ const influences = memoized((configuration): readonly Influence[] => {
   const ofOrders = dependenciesOf(ordersOf(configuration))
     .filter(({ ordersStarts }) => ordersStarts)
     .map(({ order: { constraint }, providers, users }) => {
-      return { from: named(providers), to: named(users), constraint, isBinding: true };
+      const ids = primitivesNamed(configuration, users.names).map(({ id }) => id);
+      return { from: named(providers), to: named(users), constraint, isBinding: true, users: ids };
     });
   const ofColocations = colocationsOf(configuration).flatMap((colocation) => {
     const { constraint, score, dependents, primaries } = colocation;
@@ -108,7 +109,10 @@ const influences = memoized((configuration): readonly Influence[] => {
 });
 
 /** Maps each resource whose change can reach the ping clone to the need through which it does. */
-function needsByCause(ping: PingClone, configuration: XmlElement): ReadonlyMap<string, Influence> {
+function needsByCause(
+  ping: PingResource,
+  configuration: XmlElement,
+): ReadonlyMap<string, Influence> {
   const edges = influences(configuration).flatMap(({ from, to }) =>
     to.map((one) => ({ from, one })),
   );

@@ -3,12 +3,12 @@ import type { Issue } from "@quorate/core";
 import { configurationOf } from "../cib.ts";
 import type { Cib } from "../types.ts";
 import { liveIssue } from "./issue-for-element.ts";
-import { pingClones, pingCycles } from "./ping-cycles.ts";
+import { pingCycles, pingResources } from "./ping-cycles.ts";
 
 /** Returns one warning for each such constraint. */
 export function pingWarnings({ root }: Cib): readonly Issue[] {
   const configuration = configurationOf(root);
-  return pingClones(configuration).flatMap(({ id, needs }) =>
+  return pingResources(configuration).flatMap(({ id, needs }) =>
     [...new Set(needs.map(({ constraint }) => constraint))].map((constraint) => {
       const name = constraint.attributes["id"];
       const cycle = pingCycles(configuration).find((one) => one.constraint === name);
