@@ -57,6 +57,24 @@ export function leftoverRejections({ deletions, notes }: Replica): string[] {
     .map(({ resource, node }) => `confirm-stopped ${resource} ${node}`);
 }
 
+/**
+ * With `on-fail=block` no stop follows a failed demotion, so the administrator ends a broken copy.
+ * A cleanup alone would only repeat the demotion.
+ */
+export function leftoverDemotions(
+  { cib }: Replica,
+  needsRepair: (primitive: string) => boolean,
+): string[] {
+  const states = named(cib.root, "status").flatMap((status) => named(status, "node_state"));
+  return states.flatMap((state) =>
+    descendants(state)
+      .filter(({ attributes }) => attributes["operation"] === "demote")
+      .map(failedPrimitive)
+      .filter(needsRepair)
+      .map((id) => `crash ${id} ${state.attributes["uname"]}`),
+  );
+}
+
 function undoingsOf(element: XmlElement): readonly string[] {
   const { name, attributes } = element;
   if (attributes["name"] === "maintenance-mode" && attributes["value"] === "true")

@@ -15,6 +15,7 @@ import type { OutageJudge } from "./judge/outage-judge.ts";
 import { SiteJudge } from "./judge/site-judge.ts";
 import {
   leftoverDeletions,
+  leftoverDemotions,
   leftoverFailures,
   leftoverRejections,
   leftoverSettings,
@@ -282,9 +283,18 @@ export class SiteWorkload implements Workload {
     const primitives = new Set(cleansUp ? this.judge.rules.primitives.keys() : []);
     const lines = [...leftoverSettings(replica), ...leftoverFailures(replica, primitives)];
     lines.push(...this.#disks.leftovers(configurationOf(replica.cib.root)));
-    if (isImpatient)
+    if (isImpatient) {
       lines.push(...new Set([...leftoverDeletions(replica), ...leftoverRejections(replica)]));
+      lines.push(...leftoverDemotions(replica, (id) => this.#isBrokenAndBlocking(id)));
+    }
     return lines.filter((line) => this.#ownsNodes || !line.startsWith("node-start"));
+  }
+
+  #isBrokenAndBlocking(id: string): boolean {
+    return (
+      this.judge.rules.primitives.get(id)?.mayBlock === true &&
+      this.#agents.processes.all.some(({ resource, isBroken }) => resource === id && isBroken)
+    );
   }
 
   /** Carries out one line of a script. `choice` selects one of the nodes that answer. */
