@@ -5,6 +5,7 @@ import {
   type Replica,
   activeOn,
   replicaDigest,
+  resourceHistory,
 } from "@quorate/replica";
 import type { Engine, Packet } from "@quorate/policy-engine";
 import {
@@ -419,6 +420,7 @@ export class Checker {
     if (this.mayStartEarly(resource) || (isOvertaken && meta["globally_unique"] === "false"))
       return;
     for (const node of activeOn(replica, resource)) {
+      if (hasOnlyRejectedProbes(replica, node, resource)) continue;
       const condition = replica.nodes.get(node)?.condition;
       if (node !== to && (condition === "lost" || condition === "fencing"))
         throw new Violation(
@@ -572,6 +574,14 @@ export class Checker {
         `view by minority: ${node} was declared lost on the suspicion of only ${witnesses.join(", ")}`,
       );
   }
+}
+
+/** The history counts such a resource as active, although it has never run on the node. */
+function hasOnlyRejectedProbes({ cib }: Replica, node: NodeName, resource: string): boolean {
+  return resourceHistory(cib, node, resource)!.children.every(
+    ({ attributes: { operation, interval, "rc-code": rc } }) =>
+      operation === "monitor" && interval === "0" && (rc === "2" || rc === "6"),
+  );
 }
 
 /** Quotes both texts around their first difference. */
