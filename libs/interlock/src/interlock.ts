@@ -96,8 +96,14 @@ export class Interlock {
   #holdingUsersOf(step: Step): readonly PossibleCopy[] {
     const { configuration, recoversCrash } = this.#facts;
     const users = this.usersOf(step);
-    if (users.length === 0 || recoversCrash?.(step) !== true) return users;
+    if (users.length === 0 || recoversCrash?.(step) !== true || this.#isGaining(step)) return users;
     return users.filter((user) => areTied(configuration, primitiveOf(step), primitiveOf(user)));
+  }
+
+  /** True if a start or promotion of the copy is in progress, which outdates a monitor's answer. */
+  #isGaining(step: Step): boolean {
+    const own = this.#holdersOf(primitiveOf(step)).filter((one) => actsOn(step, one));
+    return own.some(({ basis }) => basis === "granted");
   }
 
   /** Returns the copies that leave no room for `gain`, or null if there is room. */
