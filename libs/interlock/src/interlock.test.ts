@@ -110,6 +110,11 @@ test.each([
   expect(refusal?.rule ?? "allowed").toBe(want);
 });
 
+test("a user that is only ordered holds the demotion of a crashed copy that is being promoted", () => {
+  const copies = "db@n1* db@n1/granted* fs@n1";
+  expect(check("demote db@n1", copies, { hasCrashed: true }).rule).toBe("users");
+});
+
 test("a later member of its group holds the stop of a crashed copy", () => {
   expect(check("stop fs@n1", "fs@n1 app@n1", { hasCrashed: true }).rule).toBe("users");
 });

@@ -100,7 +100,7 @@ export class Interlock {
     return users.filter((user) => areTied(configuration, primitiveOf(step), primitiveOf(user)));
   }
 
-  /** True if a start or promotion of the copy is in progress, which outdates a monitor's answer. */
+  /** True if a granted operation of the copy is in progress, which outdates a monitor's answer. */
   #isGaining(step: Step): boolean {
     const own = this.#holdersOf(primitiveOf(step)).filter((one) => actsOn(step, one));
     return own.some(({ basis }) => basis === "granted");

@@ -190,7 +190,8 @@ export class Copies {
         copy.failedTask ??= task;
       }
       if (task === "monitor") this.#adoptStray(copy);
-      copy.isRemounted = false;
+      // A start at the previous place has not found the copy that was taken away from there
+      copy.isRemounted &&= copy.places.size > 1;
       copy.servesUntilMs.started = Infinity;
       if (task === "promote" || rc === RC.promoted) copy.servesUntilMs.promoted = Infinity;
     }

@@ -118,7 +118,8 @@ export class SiteJudge {
     return this.#copies.all.filter(({ primitive, places, isStray, isRemounted }) => {
       if (!isStray && !isRemounted) return false;
       const defined = primitives.find(({ id }) => originalName(id) === originalName(primitive));
-      return defined !== undefined && places.size > 0 && !places.has(defined.place);
+      if (defined === undefined || places.size === 0) return false;
+      return !places.has(defined.place) || (isRemounted && places.size > 1);
     });
   }
 
