@@ -60,6 +60,7 @@ test.each([
   ["start vm@n1", "vm@n2", "copies"],
   ["start vm@n1", "vm@n2/granted", "copies"],
   ["start vm@n1", "vm@n2/unprobed", "copies"],
+  ["start db@n1", "db@n1 db@n1/unprobed", "copies"],
   ["start vm@n1", "vm@n2/uncovered", "copies"],
   ["start vm@n1", "vm:0@n1", "copies"],
   ["start vm@n1", "vm@lost", "copies"],

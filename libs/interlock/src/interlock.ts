@@ -61,6 +61,7 @@ export class Interlock {
     if (gain === null) return null;
     const isStarted = gain.role === "promoted" && this.#roleOf(step) !== null;
     const holders =
+      this.#unprobedUnder(step) ??
       (gain.role === "promoted" ? this.#rivals(step, gain) : null) ??
       (isStarted ? null : this.#rivals(step, { ...gain, role: "started" }));
     return holders === null ? null : refusal("copies", step, holders);
@@ -104,6 +105,14 @@ export class Interlock {
   #isGaining(step: Step): boolean {
     const own = this.#holdersOf(primitiveOf(step)).filter((one) => actsOn(step, one));
     return own.some(({ basis }) => basis === "granted");
+  }
+
+  /** Until its probe, a copy on the start's own node may run under other parameters. */
+  #unprobedUnder(step: Step): readonly PossibleCopy[] | null {
+    if (step.task !== "start") return null;
+    const own = this.#copiesOf(primitiveOf(step)).filter((one) => actsOn(step, one));
+    const unprobed = own.filter(({ basis }) => basis === "unprobed");
+    return unprobed.length === 0 ? null : unprobed;
   }
 
   /** Returns the copies that leave no room for `gain`, or null if there is room. */
