@@ -40,6 +40,8 @@ function stepOf(text) {
 function check(step, held, { ending = [], properties = {}, more = "", hasCrashed = false } = {}) {
   const copies = held.split(" ").map((text) => {
     const [resource, node, basis = "active"] = text.replace("*", "").split(/[@/]/);
+    if (basis === "failed")
+      return { resource, node, basis: "active", role: "started", hasFailed: true };
     return { resource, node, basis, role: text.includes("*") ? "promoted" : "started" };
   });
   const parsed = parseXml(`<configuration>
@@ -122,6 +124,11 @@ test("a later member of its group holds the stop of a crashed copy", () => {
 
 test("with fencing disabled, a lost node holds nothing", () => {
   expect(check("start vm@n1", "vm@lost", { properties: { "stonith-enabled": false } })).toBeNull();
+});
+
+test("a failed copy is no alternative", () => {
+  expect(check("stop a@n1", "a@n1 b@n1 either@n1")).toBeNull();
+  expect(check("stop a@n1", "a@n1 b@n1/failed either@n1").rule).toBe("users");
 });
 
 test("two alternatives cannot stop at the same time", () => {

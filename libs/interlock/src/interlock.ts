@@ -161,7 +161,7 @@ export class Interlock {
     const siblings = this.#holdersOf(primitiveOf(step)).filter(({ node }) => node === step.node);
     return [...siblings, ...alternatives.flatMap((id) => this.#holdersOf(id))]
       .filter((one) => one.basis === "active" && has(one, role) && !isLost(one.node))
-      .filter((one) => !actsOn(step, one))
+      .filter((one) => one.hasFailed !== true && !actsOn(step, one))
       .some((one) => !ending().some((other) => actsOn(other, one) && ends(other, role)));
   }
 

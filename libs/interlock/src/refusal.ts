@@ -15,6 +15,8 @@ export interface PossibleCopy {
   readonly basis: "active" | "granted" | "unprobed" | "uncovered" | "planned";
   /** For the target of a `migrate_to` without a result, the node that runs the operation. */
   readonly source?: NodeName;
+  /** Such a copy may be active, but no user can rely on it. */
+  readonly hasFailed?: boolean;
 }
 
 export interface Refusal {

@@ -12,7 +12,10 @@ import {
   hasCrashed,
   holdersOf,
   isLost,
+  isUnverified,
+  lastOperationOf,
   needsGrant,
+  resourceHistory,
 } from "@quorate/replica";
 import type { Action, Graph } from "@quorate/transition";
 import {
@@ -64,7 +67,10 @@ export class ActionGate {
     );
     this.#interlock = new Interlock({
       configuration,
-      copiesOf: (primitive) => [...grants.copiesOf(primitive), ...this.#unprobed(primitive)],
+      copiesOf: (primitive) => [
+        ...grants.copiesOf(primitive).flatMap((one) => this.#withHistory(one)),
+        ...this.#unprobed(primitive),
+      ],
       ending: () => inProgress().filter(isLowering),
       isLost: (node) => isLost(replica, node),
       recoversCrash: (step) =>
@@ -119,6 +125,17 @@ export class ActionGate {
     const starts = (action: OperationAction): boolean =>
       action.resource === copy.resource && gainOf(action)?.node === copy.node;
     return this.isAddressed(copy) || this.#options.graph.actions.filter(isOperation).some(starts);
+  }
+
+  /** Adds what the ledger lacks: a failed stop, and a due probe that the plan may have held. */
+  #withHistory(copy: PossibleCopy): readonly PossibleCopy[] {
+    if (copy.basis !== "active") return [copy];
+    const history = resourceHistory(this.#options.replica.cib, copy.node, copy.resource);
+    if (history === null) return [copy];
+    const { operation, "rc-code": rc } = lastOperationOf(history)?.attributes ?? {};
+    const known = operation === "stop" && rc !== "0" ? { ...copy, hasFailed: true } : copy;
+    const awaitsProbe = isUnverified(history) && !this.#options.probes.isUnconfirmed(copy);
+    return awaitsProbe ? [known, { ...copy, basis: "unprobed" }] : [known];
   }
 
   #unprobed(primitive: ResourceId): readonly PossibleCopy[] {

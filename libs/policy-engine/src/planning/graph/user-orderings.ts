@@ -134,7 +134,7 @@ function copiesIn({ state }: Decision, ending: readonly Step[]): readonly Planne
     .flatMap(({ id, configId, anonymous, role, runningOn, managed, failed }) => {
       const isPromoted =
         role === "Promoted" || (failed && demotions.some((one) => one.resource === id));
-      const copy = { resource: anonymous ? configId : id, isManaged: managed };
+      const copy = { resource: anonymous ? configId : id, isManaged: managed, hasFailed: failed };
       return runningOn.map((node) => plannedCopy({ ...copy, node }, isPromoted));
     });
   return [...active, ...ending.map(endedCopy)];
