@@ -12,7 +12,6 @@ import {
   hasCrashed,
   holdersOf,
   isLost,
-  isUnverified,
   lastOperationOf,
   needsGrant,
   resourceHistory,
@@ -26,7 +25,7 @@ import {
 } from "../../io/action-to-operation.ts";
 import { diskRuleOf, mountsOf } from "../../resource-state/held-mounts.ts";
 import { isAtSystemShutdown } from "../../node-state/leave-request.ts";
-import type { Successor } from "../../snapshot/facts.ts";
+import { type Successor, placeKey } from "../../snapshot/facts.ts";
 import { successorsOf } from "../../snapshot/ledger-facts.ts";
 import type { Grants } from "./grants.ts";
 import type { HolderProbes } from "./holder-probes.ts";
@@ -39,6 +38,8 @@ export interface GateOptions {
   /** The configuration from which the transition was planned. */
   readonly configuration: XmlElement;
   readonly graph: Graph;
+  /** The probes that a hold has removed from the graph. */
+  readonly heldProbes: readonly OperationAction[];
   readonly transition: number;
   readonly grants: Grants;
   readonly probes: HolderProbes;
@@ -52,6 +53,8 @@ export class ActionGate {
   readonly #interlock: Interlock;
   /** The planned probes, stops and demotions, by primitive. */
   readonly #evidence: ReadonlyMap<ResourceId, readonly OperationAction[]>;
+  /** The places of the held probes that a start would wait for. */
+  readonly #heldProbes: ReadonlySet<string>;
   /** The end of a deleted resource causes a new transition, so these stay valid. */
   readonly #successors: ReadonlyMap<ResourceId, Successor>;
 
@@ -64,6 +67,9 @@ export class ActionGate {
         .filter(isOperation)
         .filter((one) => isLowering(one) || (isProbe(one) && !probes.isUnconfirmed(one))),
       ({ resource }) => configuredId(resource),
+    );
+    this.#heldProbes = new Set(
+      options.heldProbes.filter((one) => !probes.isUnconfirmed(one)).map(placeKey),
     );
     this.#interlock = new Interlock({
       configuration,
@@ -127,15 +133,14 @@ export class ActionGate {
     return this.isAddressed(copy) || this.#options.graph.actions.filter(isOperation).some(starts);
   }
 
-  /** Adds what the ledger lacks: a failed stop, and a due probe that the plan may have held. */
+  /** Adds what the ledger lacks: a failed stop, and a probe that the plan has held. */
   #withHistory(copy: PossibleCopy): readonly PossibleCopy[] {
     if (copy.basis !== "active") return [copy];
     const history = resourceHistory(this.#options.replica.cib, copy.node, copy.resource);
-    if (history === null) return [copy];
-    const { operation, "rc-code": rc } = lastOperationOf(history)?.attributes ?? {};
-    const known = operation === "stop" && rc !== "0" ? { ...copy, hasFailed: true } : copy;
-    const awaitsProbe = isUnverified(history) && !this.#options.probes.isUnconfirmed(copy);
-    return awaitsProbe ? [known, { ...copy, basis: "unprobed" }] : [known];
+    const last = history === null ? undefined : lastOperationOf(history)?.attributes;
+    const hasFailed = last?.["operation"] === "stop" && last["rc-code"] !== "0";
+    const known = { ...copy, ...(hasFailed && { hasFailed }) };
+    return this.#heldProbes.has(placeKey(copy)) ? [known, { ...copy, basis: "unprobed" }] : [known];
   }
 
   #unprobed(primitive: ResourceId): readonly PossibleCopy[] {

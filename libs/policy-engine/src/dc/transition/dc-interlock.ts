@@ -106,10 +106,15 @@ export class DcInterlock {
   }
 
   /** Call before the transition begins. `leftover` returns the operations of earlier ones. */
-  guard(run: TransitionRun, leftover: () => readonly OpenOperation[]): void {
+  guard(
+    run: TransitionRun,
+    heldProbes: readonly OperationAction[],
+    leftover: () => readonly OpenOperation[],
+  ): void {
     const gate = new ActionGate({
       ...this.passContext,
       graph: run.graph,
+      heldProbes,
       transition: run.transition,
       inProgress: () => [
         ...run.inProgress,

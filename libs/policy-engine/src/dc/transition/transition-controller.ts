@@ -318,7 +318,7 @@ export class TransitionController {
     this.#run = run;
     this.#corrected = correctedResources(graph, replica);
     this.#followUps.onPlan(decision.needsFollowUp === true);
-    this.#interlock.guard(run, () => this.#leftover);
+    this.#interlock.guard(run, plan.heldProbes, () => this.#leftover);
     run.begin(time);
     for (const [id, one] of plan.adopted) if (ended.includes(one)) run.actionSucceeded(id, time);
   }
