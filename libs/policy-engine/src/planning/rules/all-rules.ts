@@ -18,7 +18,12 @@ import {
 import { bansOfFailingStarts } from "./failing-starts.ts";
 import { forcedRestarts } from "./forced-restarts.ts";
 import { preferFormerPrimaries } from "./former-primaries.ts";
-import { markStopsBesideUsers, pinsUnderUsers, stopsOfUsers } from "./local-users.ts";
+import {
+  holdUnderWaitingUsers,
+  markStopsBesideUsers,
+  pinsUnderUsers,
+  stopsOfUsers,
+} from "./local-users.ts";
 import { pinsForMigrations } from "./moving-storage.ts";
 import { suspendPingCycles } from "./ping-cycles.ts";
 import { markPinnedMonitors } from "./pinned-monitors.ts";
@@ -78,6 +83,7 @@ export const GRAPH_RULES: readonly GraphRule[] = [
   searchVanishedGuests,
   limitLastMigrations,
   reportDoubts,
+  holdUnderWaitingUsers,
   holdDepartures,
   holdSuccessors,
   holdForUnresponsive,
