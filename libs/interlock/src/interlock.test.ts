@@ -36,7 +36,7 @@ function stepOf(text) {
   return { task, resource, node, meta: { migrate_source: "n1", migrate_target: "n2" } };
 }
 
-/** A copy is `db@n1`, with `*` if it is promoted, or with `/basis`. The node `lost` is lost. */
+/** A copy is `db@n1`, with `*` if it is promoted, or with `/basis`. `lost` and `survivor` are lost. */
 function check(step, held, { ending = [], properties = {}, more = "", hasCrashed = false } = {}) {
   const copies = held.split(" ").map((text) => {
     const [resource, node, basis = "active"] = text.replace("*", "").split(/[@/]/);
@@ -52,7 +52,8 @@ function check(step, held, { ending = [], properties = {}, more = "", hasCrashed
     configuration: parsed.value,
     copiesOf: (id) => copies.filter(({ resource }) => resource.split(":")[0] === id),
     ending: () => ending.map(stepOf),
-    isLost: (node) => node === "lost",
+    isLost: (node) => node === "lost" || node === "survivor",
+    hasSurvivedFencing: (node) => node === "survivor",
     recoversCrash: () => hasCrashed,
   }).check(stepOf(step));
 }
@@ -143,4 +144,13 @@ test("a refusal names the holders", () => {
   expect(refusalText(check("start vm@n1", "vm@n2/granted"))).toBe(
     "the start of vm on n1 is held: a start of vm may have begun on n2",
   );
+});
+
+test("a node that has survived its fencing leaves no room in a clone", () => {
+  expect(check("start db@n1", "db@lost/uncovered")).toBeNull();
+  expect(check("start db@n1", "db@survivor/uncovered")).toMatchObject({
+    rule: "copies",
+    holders: [{ node: "survivor" }],
+  });
+  expect(check("start lax@n1", "lax@survivor/uncovered")).toBeNull();
 });

@@ -37,6 +37,8 @@ export interface Facts {
   /** Returns the stops and demotions that were sent, and have no result yet. */
   readonly ending: () => readonly Step[];
   readonly isLost: (node: NodeName) => boolean;
+  /** True if the node still runs although a fencing was confirmed. */
+  readonly hasSurvivedFencing?: (node: NodeName) => boolean;
   /**
    * True if a monitor has found the copy not running, and the step's failure would fence no node.
    */
@@ -62,6 +64,7 @@ export class Interlock {
     const isStarted = gain.role === "promoted" && this.#roleOf(step) !== null;
     const holders =
       this.#unprobedUnder(step) ??
+      this.#onFencingSurvivors(step) ??
       (gain.role === "promoted" ? this.#rivals(step, gain) : null) ??
       (isStarted ? null : this.#rivals(step, { ...gain, role: "started" }));
     return holders === null ? null : refusal("copies", step, holders);
@@ -113,6 +116,14 @@ export class Interlock {
     const own = this.#copiesOf(primitiveOf(step)).filter((one) => actsOn(step, one));
     const unprobed = own.filter(({ basis }) => basis === "unprobed");
     return unprobed.length === 0 ? null : unprobed;
+  }
+
+  /** The cluster has already acted as if these copies had ended, so no limit leaves room for more. */
+  #onFencingSurvivors(step: Step): readonly PossibleCopy[] | null {
+    const { hasSurvivedFencing } = this.#facts;
+    if (hasSurvivedFencing === undefined || !["start", "promote"].includes(step.task)) return null;
+    const copies = this.#copiesOf(primitiveOf(step)).filter(({ node }) => hasSurvivedFencing(node));
+    return copies.length === 0 ? null : copies;
   }
 
   /** Returns the copies that leave no room for `gain`, or null if there is room. */

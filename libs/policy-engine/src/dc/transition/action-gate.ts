@@ -17,6 +17,7 @@ import {
   resourceHistory,
 } from "@quorate/replica";
 import type { Action, Graph } from "@quorate/transition";
+import { hasSurvivedFencing } from "../../fence-state/fencing-survivors.ts";
 import {
   type OperationAction,
   fencesOnFailure,
@@ -79,6 +80,7 @@ export class ActionGate {
       ],
       ending: () => inProgress().filter(isLowering),
       isLost: (node) => isLost(replica, node),
+      hasSurvivedFencing: (node) => hasSurvivedFencing(replica, node),
       recoversCrash: (step) =>
         hasCrashed(replica, step) &&
         (step.task === "demote"

@@ -27,6 +27,7 @@ import {
   activeOn,
   isLost,
 } from "@quorate/replica";
+import { hasSurvivedFencing } from "../../fence-state/fencing-survivors.ts";
 import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
 import type { DcConfig } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
@@ -125,11 +126,8 @@ export class Executors {
 
   /** True if a node has survived its fencing, on which earlier commands may have relied. */
   get #hasFencingSurvivor(): boolean {
-    const { fences, nodes } = this.#options.replica;
-    return fences.some(({ contradicted, target, bootId }) => {
-      const record = contradicted === true ? nodes.get(target) : undefined;
-      return record !== undefined && record.bootId === bootId && TO_FENCE.has(record.condition);
-    });
+    const { replica } = this.#options;
+    return [...replica.nodes.keys()].some((node) => hasSurvivedFencing(replica, node));
   }
 
   /**

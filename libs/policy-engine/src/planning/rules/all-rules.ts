@@ -18,12 +18,7 @@ import {
 import { bansOfFailingStarts } from "./failing-starts.ts";
 import { forcedRestarts } from "./forced-restarts.ts";
 import { preferFormerPrimaries } from "./former-primaries.ts";
-import {
-  holdUnderWaitingUsers,
-  markStopsBesideUsers,
-  pinsUnderUsers,
-  stopsOfUsers,
-} from "./local-users.ts";
+import { markStopsBesideUsers, pinsUnderUsers, stopsOfUsers } from "./local-users.ts";
 import { pinsForMigrations } from "./moving-storage.ts";
 import { suspendPingCycles } from "./ping-cycles.ts";
 import { markPinnedMonitors } from "./pinned-monitors.ts";
@@ -83,7 +78,6 @@ export const GRAPH_RULES: readonly GraphRule[] = [
   searchVanishedGuests,
   limitLastMigrations,
   reportDoubts,
-  holdUnderWaitingUsers,
   holdDepartures,
   holdSuccessors,
   holdForUnresponsive,

@@ -7,7 +7,7 @@ import { BLOCKS_META } from "@quorate/executor";
 import { areTied, usesOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
-import { fencesOnFailure, isLowering, isOperation } from "../../io/action-to-operation.ts";
+import { fencesOnFailure, isOperation } from "../../io/action-to-operation.ts";
 import { type Facts, type Place, placeKey } from "../../snapshot/facts.ts";
 import type { Conflict } from "../graph/user-orderings.ts";
 import type { Draft, Restriction, Ruling } from "./rule.ts";
@@ -34,23 +34,6 @@ export function pinsUnderUsers(draft: Draft): readonly Restriction[] {
 
 export function stopsOfUsers(draft: Draft): readonly Restriction[] {
   return draft.ordered.conflicts.filter((one) => canStop(one, draft)).map(stopOf);
-}
-
-/**
- * Without quorum nothing is pinned, and no DC checks the stops. A managed user may still lack its
- * stop, if that waits for a node that cannot be fenced.
- */
-export function holdUnderWaitingUsers({ actions }: Graph, { decision, ordered }: Draft): Ruling {
-  if (decision.state.haveQuorum) return {};
-  const ending = actions.filter(isOperation).filter(isLowering);
-  const ended = new Set(ending.map(placeKey));
-  const used = new Set(
-    ordered.conflicts
-      .filter(({ user, isManaged }) => isManaged && !ended.has(placeKey(user)))
-      .map(({ step }) => placeKey(step)),
-  );
-  const held = ending.filter((one) => used.has(placeKey(one)));
-  return { holds: [{ reason: "its user cannot stop yet", actions: held }] };
 }
 
 /** The user may make such a stop fail, and a fencing would end that user too. */
