@@ -142,8 +142,11 @@ export class NoQuorumController {
     if (token !== this.#token) return;
     this.#token = null;
     this.#round += 1;
-    const own = restrictToNode(decision.graph, this.#config.node);
-    this.#walk = new Walk(withUsersStoppedFirst(own, configurationOf(this.#planned!.root)));
+    const { node } = this.#config;
+    const own = restrictToNode(decision.graph, node);
+    const changes = decision.actions.filter(({ from }) => from === node);
+    const configuration = configurationOf(this.#planned!.root);
+    this.#walk = new Walk(withUsersStoppedFirst(own, configuration, changes));
     if (!this.#awaitsResults) this.#perform(this.#walk.begin(), time);
   }
 

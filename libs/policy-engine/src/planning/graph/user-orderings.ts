@@ -3,8 +3,8 @@ import type { XmlElement } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import { Interlock, type PossibleCopy, type Role, type Step, gainOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
-import type { Decision } from "@quorate/scheduler";
-import { type Action, type Edge, type Graph, withEdges } from "@quorate/transition";
+import type { Decision, SummaryAction } from "@quorate/scheduler";
+import { type Action, type Edge, type Graph, withEdges, withoutActions } from "@quorate/transition";
 import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
 import { formerEdges, formerProbeEdges, withBindingEdges } from "./former-orderings.ts";
 
@@ -87,26 +87,47 @@ export function orderUsersFirst(decision: Decision, configuration: XmlElement): 
 /**
  * Orders the stops of a graph by rule 2, without trusting its edges. A node without quorum uses this
  * in place of the DC's check, because it can commit nothing to the ledger.
+ *
+ * `changes` are those that the scheduler wants on the node. The graph lacks some if they wait for a
+ * node that cannot be fenced. The stops underneath such a user are then removed too.
  */
-export function withUsersStoppedFirst(graph: Graph, configuration: XmlElement): Graph {
+export function withUsersStoppedFirst(
+  graph: Graph,
+  configuration: XmlElement,
+  changes: readonly SummaryAction[] = [],
+): Graph {
   const operations = graph.actions.filter(isOperation);
   const ending = operations.filter(isLowering);
-  const [operationsOf, copiesOf] = [byPrimitive(operations), byPrimitive(ending.map(endedCopy))];
+  const operationsOf = byPrimitive(operations);
+  const waiting = changes.flatMap((one) => waitingCopy(one, operationsOf) ?? []);
+  const copiesOf = byPrimitive([...ending.map(endedCopy), ...waiting]);
   const interlock = new Interlock({
     configuration,
     copiesOf,
     ending: () => ending,
     isLost: () => false,
   });
-  const stops = ending.flatMap((step) =>
-    interlock
-      .usersOf(step)
-      .flatMap((user) => endOf(user, operationsOf) ?? [])
-      .map(({ id }) => ({ first: id, next: step.id })),
+  const users = ending.flatMap((step) =>
+    interlock.usersOf(step).map((user) => ({ step, end: endOf(user, operationsOf) })),
   );
+  const stops = users.flatMap(({ step, end }) => (end ? { first: end.id, next: step.id } : []));
   const returns = ending.flatMap((step) => returnEdges(step, interlock, operationsOf));
   const former = formerEdges(graph, configuration);
-  return withEdges(withBindingEdges(graph, former), [...stops, ...returns, ...former]).graph;
+  const ordered = withEdges(withBindingEdges(graph, former), [...stops, ...returns, ...former]);
+  const used = users.filter(({ end }) => end === undefined).map(({ step }) => step.id);
+  return withoutActions(ordered.graph, new Set(used));
+}
+
+/** Returns the copy of a change whose stop or demotion is not among the operations. */
+function waitingCopy(change: SummaryAction, operationsOf: OperationsOf): PlannedCopy | null {
+  const [task, node] = [ENDING_TASKS[change.task], change.from];
+  if (task === undefined || node === null) return null;
+  // The operations of an anonymous instance have no number
+  const names = [change.resource, configuredId(change.resource)];
+  const own = operationsOf(change.resource).filter((one) => names.includes(one.resource));
+  if (own.some((one) => one.task === task)) return null;
+  const resource = own[0]?.resource ?? change.resource;
+  return plannedCopy({ resource, node, isManaged: true }, change.role === "Promoted");
 }
 
 /** Returns the stops and demotions on healthy nodes that are wanted, but not in the graph. */
