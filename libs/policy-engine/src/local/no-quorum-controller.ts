@@ -49,6 +49,8 @@ export class NoQuorumController {
   /** The wait has no limit, because an executor that does not answer can stop nothing either. */
   #awaitsResults = false;
   #settled = false;
+  /** True if the last plan lacks a stop or demotion that the policy asks for. */
+  #isIncomplete = false;
   #notBeforeMs = 0;
   #askedAtMs = 0;
   #tiedTo: (resource: ResourceId) => readonly ResourceId[] = () => [];
@@ -86,6 +88,7 @@ export class NoQuorumController {
     this.#walk = null;
     this.#awaitsResults = false;
     this.#settled = false;
+    this.#isIncomplete = false;
   }
 
   /**
@@ -133,7 +136,7 @@ export class NoQuorumController {
   }
 
   #selfFenceIfDue(cib: Cib, isThisBoot: boolean, { nowMs }: Time): void {
-    const isDone = this.#settled;
+    const isDone = this.#settled && !this.#isIncomplete;
     const why = this.#selfFencing.reason({ cib, isThisBoot, isDone, nowMs });
     if (why !== null) this.#effects.push({ kind: "rebootMachine", why });
   }
@@ -145,6 +148,9 @@ export class NoQuorumController {
     const { node } = this.#config;
     const own = restrictToNode(decision.graph, node);
     const changes = decision.actions.filter(({ from }) => from === node);
+    this.#isIncomplete = changes.some(
+      ({ task, blocked }) => blocked && DEACTIVATING.has(task.toLowerCase()),
+    );
     const configuration = configurationOf(this.#planned!.root);
     this.#walk = new Walk(withUsersStoppedFirst(own, configuration, changes));
     if (!this.#awaitsResults) this.#perform(this.#walk.begin(), time);

@@ -22,7 +22,7 @@ function document(policy: string, fencing = "true"): Cib {
 
 const AGENT = { class: "ocf", provider: "test", type: "Dummy" };
 
-function planOf(resources: readonly string[]): DecisionInBrief {
+function planOf(resources: readonly string[], blocked: readonly string[]): DecisionInBrief {
   const actions = resources.map((resource, id): Action => {
     const about = { key: `${resource}_stop_0`, node: "a", resource, agent: AGENT, after: [] };
     const limits = { intervalMs: 0, timeoutMs: 90_000, targetRc: 0, canFail: false, priority: 0 };
@@ -38,7 +38,8 @@ function planOf(resources: readonly string[]): DecisionInBrief {
     };
   });
   const graph = { actions, batchLimit: 0, recheckAtMs: null };
-  return { graph, assignments: [], actions: [], warnings: [] };
+  const changes = blocked.map((resource) => ({ task: "Stop", resource, from: "a", blocked: true }));
+  return { graph, assignments: [], actions: changes, warnings: [] };
 }
 
 class IsolatedNode {
@@ -49,15 +50,17 @@ class IsolatedNode {
   readonly #cib: Cib;
   readonly #isThisBoot: boolean;
   readonly #runs: readonly string[];
+  readonly #blocked: readonly string[];
   #round = 0;
   /** The time and reason of each requested reboot. */
   readonly reboots: string[] = [];
   nowMs = 0;
 
-  constructor(cib: Cib, { runs = ["r"], isThisBoot = true } = {}) {
+  constructor(cib: Cib, { runs = ["r"], blocked = [], isThisBoot = true } = {}) {
     this.#cib = cib;
     this.#isThisBoot = isThisBoot;
     this.#runs = runs;
+    this.#blocked = blocked;
     this.#noQuorum.onQuorum(true);
     this.pass(0);
   }
@@ -72,7 +75,7 @@ class IsolatedNode {
       if (effect.kind !== "schedule") continue;
       this.#round += 1;
       this.#noQuorum.onRepeatEnd(time);
-      this.#noQuorum.onScheduled(effect.token, planOf(this.#runs), time);
+      this.#noQuorum.onScheduled(effect.token, planOf(this.#runs, this.#blocked), time);
     }
   }
 
@@ -99,6 +102,15 @@ describe.each(["suicide", "fence", "Suicide"])("no-quorum-policy=%s", (policy) =
       expect.stringMatching(/^1: no quorum .*, and the stop of r failed$/),
       expect.stringMatching(/^10001: /),
     ]);
+  });
+
+  test("a stop that waits for a lost node requests a reboot, although all others succeed", () => {
+    const node = new IsolatedNode(document(policy), { blocked: ["app"] });
+    node.stopped("done", 0);
+    node.pass(STOP_MS - 1);
+    expect(node.reboots).toEqual([]);
+    node.pass(1);
+    expect(node.reboots).toEqual([expect.stringContaining("some resources did not stop")]);
   });
 
   test("a stop that takes too long requests a reboot", () => {

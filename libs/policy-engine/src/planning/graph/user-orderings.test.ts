@@ -35,7 +35,8 @@ test.each([
   </resources><constraints><rsc_order first="disk" then="dbs"/></constraints></configuration>`).value;
   const actions = ["stop volume", "stop disk", "stop other", ...planned].map((text, id) => {
     const [task, resource] = text.split(" ");
-    return { id, kind: "rsc", task, resource, node: "n1", after: [] };
+    // An optional order puts `other` before `disk`
+    return { id, kind: "rsc", task, resource, node: "n1", after: resource === "other" ? [1] : [] };
   });
   const changes = [{ task: "Stop", resource: "db:0", from: "n1", role: null, ...change }];
   const graph = withUsersStoppedFirst({ actions }, configuration, changes);

@@ -4,7 +4,14 @@ import type { ResourceId } from "@quorate/core";
 import { Interlock, type PossibleCopy, type Role, type Step, gainOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
 import type { Decision, SummaryAction } from "@quorate/scheduler";
-import { type Action, type Edge, type Graph, withEdges, withoutActions } from "@quorate/transition";
+import {
+  type Action,
+  type Edge,
+  type Graph,
+  withEdges,
+  withoutActions,
+  withoutWaitsFor,
+} from "@quorate/transition";
 import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
 import { formerEdges, formerProbeEdges, withBindingEdges } from "./former-orderings.ts";
 
@@ -108,14 +115,20 @@ export function withUsersStoppedFirst(
     isLost: () => false,
   });
   const users = ending.flatMap((step) =>
-    interlock.usersOf(step).map((user) => ({ step, end: endOf(user, operationsOf) })),
+    interlock.usersOf(step).map((user) => ({ step, user, end: endOf(user, operationsOf) })),
   );
   const stops = users.flatMap(({ step, end }) => (end ? { first: end.id, next: step.id } : []));
   const returns = ending.flatMap((step) => returnEdges(step, interlock, operationsOf));
   const former = formerEdges(graph, configuration);
   const ordered = withEdges(withBindingEdges(graph, former), [...stops, ...returns, ...former]);
-  const used = users.filter(({ end }) => end === undefined).map(({ step }) => step.id);
-  return withoutActions(ordered.graph, new Set(used));
+  const used = new Set(
+    users
+      .filter(({ user, end }) => end === undefined && waiting.some((one) => isSame(one, user)))
+      .map(({ step }) => step.id),
+  );
+  // The loop also visits the ids that it adds. An optional order holds nothing
+  for (const id of used) for (const { first, next } of stops) if (first === id) used.add(next);
+  return withoutActions(withoutWaitsFor(ordered.graph, used), used);
 }
 
 /** Returns the copy of a change whose stop or demotion is not among the operations. */
