@@ -358,3 +358,34 @@ describe("beside other resources and settings", () => {
     expect([starts(site), site.on("vm"), site.on("fs")]).toEqual([["start fs@n2"], ["n2"], ["n2"]]);
   });
 });
+
+describe("a guest in a group", () => {
+  const grouped = `<group id="g">${guest("vm")}</group>`;
+
+  test("migrates after its storage has started on the target", () => {
+    const site = hosts({
+      resources: clone("fs") + grouped,
+      constraints: order("fs-clone", "g") + beside("g", "fs-clone"),
+    });
+    site.attribute("n2", "standby", "on");
+    moveToN2(site);
+    site.run(SETTLED_MS);
+    site.calls.length = 0;
+    site.takesMs = ({ resource, task }) => (resource === "fs" && task === "start" ? 5_000 : 50);
+    site.attribute("n2", "standby", null);
+    site.run(3_000);
+    expect(site.changes(0)).toEqual(["start fs@n2"]);
+    site.run(SETTLED_MS);
+    expect(site.changes(0)).toEqual(["start fs@n2", ...migration("n1", "n2")]);
+  });
+
+  test("is stopped and started if its storage must move with it", () => {
+    const site = hosts({
+      resources: primitive("fs") + grouped,
+      constraints: order("fs", "g") + beside("g", "fs") + prefer("fs", "n1", 1),
+    });
+    site.attribute("n1", "standby", "on");
+    site.run(SETTLED_MS);
+    expect(site.changes(0)).toEqual(["stop vm@n1", "stop fs@n1", "start fs@n2", "start vm@n2"]);
+  });
+});

@@ -20,6 +20,7 @@ import { forcedRestarts } from "./forced-restarts.ts";
 import { preferFormerPrimaries } from "./former-primaries.ts";
 import { markStopsBesideUsers, pinsUnderUsers, stopsOfUsers } from "./local-users.ts";
 import { pinsForMigrations } from "./moving-storage.ts";
+import { orderNestedGuests } from "./nested-guests.ts";
 import { suspendPingCycles } from "./ping-cycles.ts";
 import { markPinnedMonitors } from "./pinned-monitors.ts";
 import { markRechecks } from "./recheck-marks.ts";
@@ -71,6 +72,7 @@ export const GRAPH_RULES: readonly GraphRule[] = [
   markRechecks,
   markPinnedMonitors,
   markStopsBesideUsers,
+  orderNestedGuests,
   completeMigrations,
   awaitLostEnds,
   awaitUnknownTargets,

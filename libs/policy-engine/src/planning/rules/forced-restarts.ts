@@ -1,24 +1,17 @@
 /** Finds the copies whose planned actions are unsafe, and that must stop and start instead. */
-import type { XmlElement } from "@quorate/cib";
-import { type PossibleCopy, type Step, gainOf, usesOf } from "@quorate/interlock";
-import { configuredId } from "@quorate/replica";
-import {
-  type Amendment,
-  type Decision,
-  displayId,
-  leavesOf,
-  workingStateOf,
-} from "@quorate/scheduler";
+import { type Amendment, type Decision, displayId, workingStateOf } from "@quorate/scheduler";
 import { type Action, withPredecessors } from "@quorate/transition";
 import { isOperation } from "../../io/action-to-operation.ts";
+import { earlyMigrations } from "./nested-guests.ts";
 import type { Draft, Restriction } from "./rule.ts";
 
-export function forcedRestarts({ decision, configuration }: Draft): readonly Restriction[] {
+export function forcedRestarts(draft: Draft): readonly Restriction[] {
+  const { decision } = draft;
   return [
     ...restartsWithoutPromotion(decision),
     ...circularMigrations(decision),
     ...abandonedMigrations(decision),
-    ...earlyMigrations(decision, configuration),
+    ...earlyMigrations(draft),
   ].map((stop) => ({ ...stop, isProvisional: true }));
 }
 
@@ -55,58 +48,6 @@ function circularMigrations({ graph: { actions } }: Decision): readonly Amendmen
     .filter(isOperation)
     .filter((one) => one.task === "migrate_to" && waitsForItself(one))
     .map(({ resource, node }) => ({ kind: "stop", resource, node, reason }));
-}
-
-/**
- * The order of a clone does not reach the migration of an instance, so it would arrive too early.
- */
-function earlyMigrations(decision: Decision, configuration: XmlElement): readonly Amendment[] {
-  const { state, graph } = decision;
-  const operations = graph.actions.filter(isOperation);
-  return operations
-    .filter(({ task }) => task === "migrate_to")
-    .flatMap((migration): readonly Amendment[] => {
-      const { resource, node } = migration;
-      const guest = configuredId(resource);
-      const isInstance = !state.resources.some(({ id }) => id === guest);
-      if (!isInstance) return [];
-      const awaited = withPredecessors(graph.actions, [migration]);
-      const late = operations.find(
-        (one) =>
-          !awaited.has(one.id) &&
-          usesOf(configuration, configuredId(one.resource)).some(
-            ({ role, users }) => role === gainOf(one)?.role && users.includes(guest),
-          ) &&
-          !isOtherPartner(decision, { migration, gain: gainOf(one)! }),
-      );
-      if (late === undefined) return [];
-      const reason = `its migration would not wait for ${late.resource}`;
-      return [{ kind: "stop", resource, node, reason }];
-    });
-}
-
-/**
- * An interleaved guest needs only the instance on its own node. True if the gain is on a third
- * node, and the instance on the migration's target serves throughout the transition.
- */
-function isOtherPartner(
-  decision: Decision,
-  { migration, gain }: { readonly migration: Step; readonly gain: PossibleCopy },
-): boolean {
-  const target = gainOf(migration)!.node;
-  if (gain.node === migration.node || gain.node === target) return false;
-  const isInterleaved = workingStateOf(decision).resources.some(
-    (top) =>
-      top.clone?.interleave === true && leavesOf(top).map(displayId).includes(migration.resource),
-  );
-  const serves = decision.state.resources
-    .filter((one) => one.anonymous && one.configId === gain.resource && !one.failed)
-    .filter(({ role }) => gain.role === "started" || role === "Promoted")
-    .some(({ runningOn }) => runningOn.includes(target));
-  const isInterrupted = decision.graph.actions
-    .filter(({ resource, node }) => resource === gain.resource && node === target)
-    .some(({ task }) => task === "stop" || task === "demote");
-  return isInterleaved && serves && !isInterrupted;
 }
 
 /**
