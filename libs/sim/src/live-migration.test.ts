@@ -379,6 +379,40 @@ describe("a guest in a group", () => {
     expect(site.changes(0)).toEqual(["start fs@n2", ...migration("n1", "n2")]);
   });
 
+  test("migrates if its target leaves standby just as its source enters it", () => {
+    const site = hosts({
+      resources: clone("fs") + grouped,
+      constraints: order("fs-clone", "g") + beside("g", "fs-clone"),
+    });
+    site.attribute("n2", "standby", "on");
+    site.run(SETTLED_MS);
+    site.calls.length = 0;
+    site.attribute("n2", "standby", null);
+    site.attribute("n1", "standby", "on");
+    site.run(SETTLED_MS);
+    expect(site.changes(0)).toEqual(["start fs@n2", ...migration("n1", "n2"), "stop fs@n1"]);
+  });
+
+  test.each([
+    { name: "a guest that migrates too", first: guest("a"), constraints: order("a", "g") },
+    {
+      name: "two resources, of which one is enough",
+      first: primitive("a") + primitive("b"),
+      constraints: `${prefer("b", "n3", 100)}<rsc_order id="any">
+        <resource_set id="firsts" sequential="false" require-all="false">
+          <resource_ref id="a"/><resource_ref id="b"/></resource_set>
+        <resource_set id="last"><resource_ref id="g"/></resource_set></rsc_order>`,
+    },
+  ])("migrates if it is only ordered after $name", ({ first, constraints }) => {
+    const site = hosts({
+      resources: first + grouped,
+      constraints: constraints + prefer("a", "n1", 100),
+    });
+    site.attribute("n1", "standby", "on");
+    site.run(SETTLED_MS);
+    expect(site.changes(0).filter((one) => one.includes(" vm@"))).toEqual(migration("n1", "n2"));
+  });
+
   test("is stopped and started if its storage must move with it", () => {
     const site = hosts({
       resources: primitive("fs") + grouped,

@@ -8,6 +8,7 @@ import { workingStateOf } from "@quorate/scheduler";
 import { type Graph, withPredecessors } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
 import type { Place } from "../../snapshot/facts.ts";
+import { circularWaits } from "./nested-guests.ts";
 import type { Draft, Restriction } from "./rule.ts";
 
 /** If the pins do not make the migration possible, a stop of the guest replaces them. */
@@ -17,7 +18,14 @@ export function pinsForMigrations(draft: Draft): readonly Restriction[] {
     .nodes.filter(({ standby, shutdown, unclean }) => (standby || shutdown) && !unclean)
     .map(({ name }) => name);
   if (emptied.length === 0) return [];
-  return healthyGuests(draft).flatMap((guest): readonly Restriction[] => {
+  const waits = Map.groupBy(circularWaits(draft), ({ migration }) => migration.resource);
+  const nested = Array.from(waits, ([resource, [one]]) => ({
+    resource,
+    node: one!.migration.node,
+  }));
+  const guests = [...healthyGuests(draft), ...nested.filter((one) => !isPlainInstance(one, draft))];
+  return guests.flatMap((guest): readonly Restriction[] => {
+    const unmet = (waits.get(guest.resource) ?? []).map(({ awaited }) => awaited);
     const own = graph.actions.filter(isOperation).filter((one) => one.resource === guest.resource);
     const has = (wanted: string): boolean => own.some(({ task }) => task === wanted);
     const isEvacuee = emptied.includes(guest.node);
@@ -25,14 +33,14 @@ export function pinsForMigrations(draft: Draft): readonly Restriction[] {
     const isLeaving = isEvacuee
       ? has("stop")
       : startsElsewhere(guest, draft.unrestricted.graph).length > 0;
-    if (!isLeaving || has("migrate_to")) return [];
+    if (unmet.length === 0 && (!isLeaving || has("migrate_to"))) return [];
     const subject = isEvacuee ? "a guest" : guest.resource;
     const reason = `${subject} has yet to migrate from ${guest.node}`;
     if (draft.restrictions.some((one) => one.reason === reason))
       return [{ kind: "stop", ...guest, reason: "it cannot migrate", supersedes: reason }];
     // Only its own migrations count against the deadline of a node that shuts down
     const mayWait = (node: string): boolean => node === guest.node || draft.mayPin(node);
-    return stopsBefore(startsElsewhere(guest, graph), graph)
+    return stopsBefore([...startsElsewhere(guest, graph), ...unmet], graph)
       .filter(
         (one) => emptied.includes(one.node) && mayWait(one.node) && isPlainInstance(one, draft),
       )

@@ -2,7 +2,16 @@
  * Makes a guest in a group or clone migrate after the resources that it uses. The scheduler applies
  * an order on the parent only to the guest's start, as Pacemaker does, so it would arrive too early.
  */
-import { type PossibleCopy, type Step, gainOf, usesOf } from "@quorate/interlock";
+import type { NodeName, ResourceId } from "@quorate/core";
+import {
+  type PossibleCopy,
+  type Role,
+  type Step,
+  type Use,
+  areTied,
+  gainOf,
+  usesOf,
+} from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
 import {
   type Amendment,
@@ -12,45 +21,67 @@ import {
   workingStateOf,
 } from "@quorate/scheduler";
 import { type Edge, type Graph, withEdges, withPredecessors } from "@quorate/transition";
-import { isOperation } from "../../io/action-to-operation.ts";
+import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
 import type { Draft, Ruling } from "./rule.ts";
 
 export function orderNestedGuests(graph: Graph, draft: Draft): Ruling {
   return { edges: missingEdges(graph, draft) };
 }
 
-/** Returns a stop for each guest that cannot wait, because the used resource waits for the guest. */
-export function earlyMigrations(draft: Draft): readonly Amendment[] {
+/** A migration that cannot wait for a used resource, because that one waits for the guest. */
+export interface CircularWait {
+  readonly migration: OperationAction;
+  readonly awaited: OperationAction;
+}
+
+export function circularWaits(draft: Draft): readonly CircularWait[] {
   const { graph } = draft.ordered;
   const edges = missingEdges(graph, draft);
   if (edges.length === 0) return [];
-  return [...withEdges(graph, edges).rejected].map(({ first, next }) => {
-    const { resource, node } = graph.actions[next]!;
-    const reason = `it cannot migrate after ${graph.actions[first]!.resource}`;
-    return { kind: "stop", resource: resource!, node: node!, reason };
+  return [...withEdges(graph, edges).rejected].flatMap(({ first, next }) => {
+    const [awaited, migration] = [graph.actions[first]!, graph.actions[next]!];
+    return isOperation(awaited) && isOperation(migration) ? { migration, awaited } : [];
   });
 }
 
-function missingEdges({ actions }: Graph, { decision, configuration }: Draft): readonly Edge[] {
+export function earlyMigrations(draft: Draft): readonly Amendment[] {
+  return circularWaits(draft).map(({ migration: { resource, node }, awaited }) => {
+    const reason = `it cannot migrate after ${awaited.resource}`;
+    return { kind: "stop", resource, node, reason };
+  });
+}
+
+function missingEdges({ actions }: Graph, draft: Draft): readonly Edge[] {
   const operations = actions.filter(isOperation);
   const migrations = operations.filter(({ task }) => task === "migrate_to");
   if (migrations.length === 0) return [];
-  const tops = new Set(workingStateOf(decision).resources.map(({ id }) => id));
+  const tops = new Set(workingStateOf(draft.decision).resources.map(({ id }) => id));
   return migrations
     .filter(({ resource }) => !tops.has(resource))
     .flatMap((migration) => {
-      const guest = configuredId(migration.resource);
       const awaited = withPredecessors(actions, [migration]);
       const late = operations.filter(
-        (one) =>
-          !awaited.has(one.id) &&
-          usesOf(configuration, configuredId(one.resource)).some(
-            ({ role, users }) => role === gainOf(one)?.role && users.includes(guest),
-          ) &&
-          !isOtherPartner(decision, { migration, gain: gainOf(one)! }),
+        (one) => !awaited.has(one.id) && isNeeded(one, migration, draft),
       );
       return late.map(({ id }) => ({ first: id, next: migration.id }));
     });
+}
+
+/** True if the guest may not arrive before the operation has ended. */
+function isNeeded(operation: Step, migration: Step, { decision, configuration }: Draft): boolean {
+  const gain = gainOf(operation);
+  if (gain === null) return false;
+  const [provider, guest] = [configuredId(operation.resource), configuredId(migration.resource)];
+  const uses = usesOf(configuration, provider).filter(
+    ({ role, users }) => role === gain.role && users.includes(guest),
+  );
+  if (uses.length === 0) return false;
+  if (gain.node === gainOf(migration)!.node && areTied(configuration, provider, guest)) return true;
+  // A resource that migrates itself serves throughout
+  if (operation.task.startsWith("migrate_")) return false;
+  const hasAlternative = ({ alternatives }: Use): boolean =>
+    alternatives.some((id) => servingNodes(decision, id, gain.role).length > 0);
+  return !uses.every(hasAlternative) && !isOtherPartner(decision, { migration, gain });
 }
 
 /**
@@ -68,12 +99,19 @@ function isOtherPartner(
     (top) =>
       top.clone?.interleave === false && leavesOf(top).map(displayId).includes(migration.resource),
   );
-  const serves = decision.state.resources
-    .filter((one) => one.anonymous && one.configId === gain.resource && !one.failed)
-    .filter(({ role }) => gain.role === "started" || role === "Promoted")
-    .some(({ runningOn }) => runningOn.includes(target));
-  const isInterrupted = decision.graph.actions
-    .filter(({ resource, node }) => resource === gain.resource && node === target)
-    .some(({ task }) => task === "stop" || task === "demote");
-  return !needsAll && serves && !isInterrupted;
+  return !needsAll && servingNodes(decision, gain.resource, gain.role).includes(target);
+}
+
+/** Returns the nodes on which the primitive has the role throughout the transition. */
+function servingNodes({ state, graph }: Decision, id: ResourceId, role: Role): readonly NodeName[] {
+  const interrupted = graph.actions
+    .filter(isOperation)
+    .filter((one) => isLowering(one) && configuredId(one.resource) === id)
+    .map(({ node }) => node);
+  const lost = state.nodes.filter(({ unclean }) => unclean).map(({ name }) => name);
+  return state.resources
+    .filter((one) => one.configId === id && !one.failed)
+    .filter((one) => role === "started" || one.role === "Promoted")
+    .flatMap(({ runningOn }) => runningOn)
+    .filter((node) => !interrupted.includes(node) && !lost.includes(node));
 }
