@@ -36,18 +36,18 @@ test("a ping resource that is not cloned is part of a cycle too", () => {
 });
 
 test.each([
-  { then: "before", found: ["connected"] },
-  { then: "ping", found: ["connected"] },
-  { then: "g", found: ["connected"] },
-  { then: "after", found: [] },
-])("a group with a ping resource, whose $then is ordered after db", ({ then, found }) => {
+  { later: "before", found: ["connected"] },
+  { later: "ping", found: ["connected"] },
+  { later: "g", found: ["connected"] },
+  { later: "after", found: [] },
+])("a group with a ping resource, whose $later is ordered after db", ({ later, found }) => {
   const dummy = (id) => `<primitive id="${id}" class="ocf" provider="heartbeat" type="Dummy"/>`;
   const { cib } = parseCib(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1"
     num_updates="0"><configuration><crm_config/><nodes/>
     <resources>${dummy("db")}<group id="g">${dummy("before")}
       <primitive id="ping" class="ocf" provider="pacemaker" type="ping"/>
       ${dummy("after")}</group></resources>
-    <constraints><rsc_order id="o" first="db" then="${then}"/>
+    <constraints><rsc_order id="o" first="db" then="${later}"/>
       <rsc_location id="connected" rsc="db"><rule id="r" score="-INFINITY">
         <expression id="e" attribute="pingd" operation="not_defined"/></rule></rsc_location>
     </constraints></configuration><status/></cib>`).value;
