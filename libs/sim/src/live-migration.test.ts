@@ -396,6 +396,15 @@ describe("a guest in a group", () => {
   test.each([
     { name: "a guest that migrates too", first: guest("a"), constraints: order("a", "g") },
     {
+      name: "a guest on the same storage",
+      first: clone("fs") + guest("a"),
+      constraints: [
+        order("a", "g"),
+        prefer("a", "n2", 10),
+        ...["a", "g"].map((user) => order("fs-clone", user) + beside(user, "fs-clone")),
+      ].join(""),
+    },
+    {
       name: "two resources, of which one is enough",
       first: primitive("a") + primitive("b"),
       constraints: `${prefer("b", "n3", 100)}<rsc_order id="any">
@@ -411,6 +420,17 @@ describe("a guest in a group", () => {
     site.attribute("n1", "standby", "on");
     site.run(SETTLED_MS);
     expect(site.changes(0).filter((one) => one.includes(" vm@"))).toEqual(migration("n1", "n2"));
+  });
+
+  test("arrives after another guest with which it is colocated", () => {
+    const site = hosts({
+      resources: `<group id="first">${guest("a")}</group>${grouped}`,
+      constraints: order("first", "g") + beside("g", "first") + prefer("first", "n1", 100),
+    });
+    site.attribute("n1", "standby", "on");
+    site.run(SETTLED_MS);
+    const arrivals = site.changes(0).filter((one) => /^(migrate_from|start) /.test(one));
+    expect(arrivals).toEqual(["migrate_from a@n2", "migrate_from vm@n2"]);
   });
 
   test("is stopped and started if its storage must move with it", () => {

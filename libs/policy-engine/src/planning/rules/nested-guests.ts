@@ -2,6 +2,7 @@
  * Makes a guest in a group or clone migrate after the resources that it uses. The scheduler applies
  * an order on the parent only to the guest's start, as Pacemaker does, so it would arrive too early.
  */
+import { INFINITY_SCORE } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import {
   type PossibleCopy,
@@ -16,6 +17,8 @@ import { configuredId } from "@quorate/replica";
 import {
   type Amendment,
   type Decision,
+  type Resource,
+  asDependent,
   displayId,
   leavesOf,
   workingStateOf,
@@ -76,12 +79,28 @@ function isNeeded(operation: Step, migration: Step, { decision, configuration }:
     ({ role, users }) => role === gain.role && users.includes(guest),
   );
   if (uses.length === 0) return false;
-  if (gain.node === gainOf(migration)!.node && areTied(configuration, provider, guest)) return true;
-  // A resource that migrates itself serves throughout
-  if (operation.task.startsWith("migrate_")) return false;
+  const isOnTarget = gain.node === gainOf(migration)!.node;
+  // A resource that migrates itself serves throughout, so only its node can matter
+  if (operation.task.startsWith("migrate_"))
+    return isOnTarget && (follows(decision, guest, provider) || follows(decision, provider, guest));
+  if (isOnTarget && areTied(configuration, provider, guest)) return true;
   const hasAlternative = ({ alternatives }: Use): boolean =>
     alternatives.some((id) => servingNodes(decision, id, gain.role).length > 0);
   return !uses.every(hasAlternative) && !isOtherPartner(decision, { migration, gain });
+}
+
+/** True if a common parent or a chain of mandatory colocations places `dependent` with `primary`. */
+function follows(decision: Decision, dependent: ResourceId, primary: ResourceId): boolean {
+  const { resources } = workingStateOf(decision);
+  const topOf = (id: ResourceId): Resource | undefined =>
+    resources.find((top) => leavesOf(top).some(({ configId }) => configId === id));
+  const reached = new Set([topOf(dependent)]);
+  // The loop also visits the resources that it adds
+  for (const top of reached)
+    for (const one of top === undefined ? [] : leavesOf(top).flatMap(asDependent))
+      if (one.score >= INFINITY_SCORE)
+        for (const { configId } of leavesOf(one.primary)) reached.add(topOf(configId));
+  return reached.has(topOf(primary));
 }
 
 /**
