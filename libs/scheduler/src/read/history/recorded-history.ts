@@ -162,6 +162,14 @@ function isPlainAbsence(entries: readonly HistoryEntry[]): boolean {
   );
 }
 
+/** Unlike in Pacemaker, "degraded" counts. Otherwise such a copy would ignore changed parameters. */
+const ACTIVE: ReadonlySet<number> = new Set([
+  RC.ok,
+  RC.runningPromoted,
+  RC.degraded,
+  RC.degradedPromoted,
+]);
+
 function activeSpan(
   entries: readonly HistoryEntry[],
 ): Pick<RecordedHistory, "startIndex" | "stopIndex"> {
@@ -171,8 +179,7 @@ function activeSpan(
   if (started !== -1) return { startIndex: started, stopIndex };
   const promoted = last((entry) => entry.task === "promote" || entry.task === "demote");
   if (promoted !== -1) return { startIndex: promoted, stopIndex };
-  const active = (entry: HistoryEntry): boolean =>
-    entry.task === "monitor" && (entry.rc === 0 || entry.rc === 8);
+  const active = (entry: HistoryEntry): boolean => entry.task === "monitor" && ACTIVE.has(entry.rc);
   const afterStop = entries.findIndex((entry, index) => index > stopIndex && active(entry));
   return { startIndex: afterStop !== -1 ? afterStop : entries.findIndex(active), stopIndex };
 }
