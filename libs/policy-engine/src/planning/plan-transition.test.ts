@@ -1,5 +1,6 @@
 import { makeCib, parseXml } from "@quorate/cib";
 import { simulateGraph } from "@quorate/scheduler";
+import { withPredecessors } from "@quorate/transition";
 import { expect, test } from "vitest";
 import {
   clone,
@@ -20,7 +21,7 @@ const STACK = { resources: [DISK, UNMANAGED_DB], constraints: [order("disk", "db
 
 /** Plans with n2 as the DC, and checks that the next plan changes no resource. */
 function plan(sketch) {
-  const cib = makeCib(parseXml(sketchCib(sketch).replace("<cib ", '<cib dc-uuid="n2" ')).value);
+  const cib = cibOf(sketch);
   const first = planTransition(cib, 0);
   const { executed, after } = simulateGraph(cib, first);
   expect(operationsOf(planTransition(after, 0))).toEqual([]);
@@ -31,6 +32,10 @@ function plan(sketch) {
     refused: first.refusals.map(lineOf),
     leaving: nodesOf("do_shutdown"),
   };
+}
+
+function cibOf(sketch) {
+  return makeCib(parseXml(sketchCib(sketch).replace("<cib ", '<cib dc-uuid="n2" ')).value);
 }
 
 function operationsOf({ graph }) {
@@ -247,15 +252,10 @@ test.each([
   expect(steps).toEqual(want);
 });
 
-test.each([
-  ["migrates while a disk starts on a third node", true, "disk", "", "migrate_from"],
-  ["migrates while a disk restarts there", true, "disk", "disk disk:monitor=1", "migrate_from"],
-  ["restarts if it needs all disks", false, "disk", "", "start"],
-  ["restarts if the target's disk must start", true, "", "", "start"],
-  ["restarts if the target's disk must restart", true, "disk disk:monitor=1", "", "start"],
-])("a cloned guest %s", (_, interleave, n2, n3, arrival) => {
+/** Plans the move of a cloned guest from n1 to n2. */
+function planClonedGuest(interleave, n2, n3) {
   const guest = primitive("vm", "allow-migrate=true");
-  const { steps } = plan({
+  const sketch = {
     resources: [clone("disks", DISK), clone("vms", guest, `clone-max=1 interleave=${interleave}`)],
     constraints: [
       order("disks", "vms"),
@@ -263,6 +263,26 @@ test.each([
       location("vms", "n2", 100),
     ],
     nodes: { n1: "disk vm", n2, n3 },
-  });
-  expect(steps).toContain(`vm ${arrival} n2`);
+  };
+  const { actions } = planTransition(cibOf(sketch), 0).graph;
+  const migrations = actions.filter(({ task }) => task === "migrate_to");
+  const awaited = [...withPredecessors(actions, migrations)].map((id) => lineOf(actions[id]));
+  return { ...plan(sketch), awaited };
+}
+
+test.each([
+  ["migrates while a disk starts on a third node", "disk", "", "migrate_from"],
+  ["migrates while a disk restarts there", "disk", "disk disk:monitor=1", "migrate_from"],
+  ["restarts if the target's disk must restart", "disk disk:monitor=1", "", "start"],
+])("a cloned guest %s", (_, n2, n3, arrival) => {
+  expect(planClonedGuest(true, n2, n3).steps).toContain(`vm ${arrival} n2`);
+});
+
+test.each([
+  ["all disks, if it needs all", false, "disk", "disk start n3"],
+  ["the target's disk", true, "", "disk start n2"],
+])("a cloned guest migrates after the start of %s", (_, interleave, n2, start) => {
+  const { steps, awaited } = planClonedGuest(interleave, n2, "");
+  expect(steps).toContain("vm migrate_from n2");
+  expect(awaited).toContain(start);
 });
