@@ -174,6 +174,11 @@ export class Silences {
     else {
       history.sinceLossCauseMs += now.workedMs;
       history.sinceStopCauseMs += now.workedMs;
+      const { silence } = history;
+      // The peers apply a lowered tolerance until the first heartbeat after the silence
+      const isLowered = silence !== null && this.toleranceMs.least < silence.toleranceMs;
+      if (isLowered && nowMs - silence.lastAtMs <= MEASURING_ERROR_MS)
+        this.#applyTolerance(node, history, silence);
     }
     if (hasFailed) {
       history.sinceLossCauseMs = 0;
@@ -199,12 +204,17 @@ export class Silences {
     }
     const { silence } = history;
     silence.lastAtMs = nowMs;
-    silence.toleranceMs = Math.min(silence.toleranceMs, least);
     silence.isOutage &&=
       network.outageMs >= NOTICED_OUTAGE_MS &&
       network.cut.size === 0 &&
       ![...nodes.values()].some(({ isHeld }) => isHeld);
-    const measuredUntilMs = nowMs + MEASURING_ERROR_MS;
+    this.#applyTolerance(node, history, silence);
+  }
+
+  /** A silence beyond the tolerance justifies the node's loss. */
+  #applyTolerance(node: Machine, history: NodeHistory, silence: Silence): void {
+    silence.toleranceMs = Math.min(silence.toleranceMs, this.toleranceMs.least);
+    const measuredUntilMs = silence.lastAtMs + MEASURING_ERROR_MS;
     if (measuredUntilMs <= silence.beganAtMs + silence.toleranceMs) return;
     if (node.clock.isPaused && measuredUntilMs <= silence.announcedUntilMs) return;
     history.sinceStopCauseMs = 0;

@@ -83,6 +83,10 @@ function allows(tie: Tie, gain: Service & { readonly node: string }, scene: Scen
   }
   if (dependent !== gain.id || (dependentRole === "promoted" && gain.role !== "promoted"))
     return true;
+  // A removed order lasts until the stop of its provider has ended
+  const isStopping = (one: Copy): boolean =>
+    primaries.includes(one.primitive) && one.busyWith?.task === "stop";
+  if (tie.untiedAtMs !== undefined && copies.some(isStopping)) return false;
   const tops = primaries.map((id) => rules.primitives.get(id)?.path[0]);
   const isOfProvider = (one: Copy): boolean =>
     tops.includes(rules.primitives.get(one.primitive)?.path[0]);
