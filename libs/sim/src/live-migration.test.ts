@@ -429,8 +429,12 @@ describe("a guest in a group", () => {
     });
     site.attribute("n1", "standby", "on");
     site.run(SETTLED_MS);
-    const arrivals = site.changes(0).filter((one) => /^(migrate_from|start) /.test(one));
-    expect(arrivals).toEqual(["migrate_from a@n2", "migrate_from vm@n2"]);
+    expect(site.changes(0).filter((one) => !one.startsWith("stop "))).toEqual([
+      "migrate_to a@n1",
+      "migrate_from a@n2",
+      "migrate_to vm@n1",
+      "migrate_from vm@n2",
+    ]);
   });
 
   test("is stopped and started if its storage must move with it", () => {
