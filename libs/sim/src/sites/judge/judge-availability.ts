@@ -83,7 +83,8 @@ function allows(tie: Tie, gain: Service & { readonly node: string }, scene: Scen
   }
   if (dependent !== gain.id || (dependentRole === "promoted" && gain.role !== "promoted"))
     return true;
-  // A removed order lasts until the stop of its provider has ended
+  // A removed order lasts until its provider's stop has ended. The user waits where it is placed,
+  // as under a current order, although another node could take it
   const isStopping = (one: Copy): boolean =>
     primaries.includes(one.primitive) && one.busyWith?.task === "stop";
   if (tie.untiedAtMs !== undefined && copies.some(isStopping)) return false;
