@@ -135,12 +135,13 @@ export class ActionGate {
     return this.isAddressed(copy) || this.#options.graph.actions.filter(isOperation).some(starts);
   }
 
-  /** Adds what the ledger lacks: a failed stop, and a probe that the plan has held. */
+  /** Adds what the ledger lacks: a failed start, promotion or stop, and a probe that the plan has held. */
   #withHistory(copy: PossibleCopy): readonly PossibleCopy[] {
     if (copy.basis !== "active") return [copy];
     const history = resourceHistory(this.#options.replica.cib, copy.node, copy.resource);
     const last = history === null ? undefined : lastOperationOf(history)?.attributes;
-    const hasFailed = last?.["operation"] === "stop" && last["rc-code"] !== "0";
+    const hasFailed =
+      ["start", "promote", "stop"].includes(last?.["operation"] ?? "") && last!["rc-code"] !== "0";
     const known = { ...copy, ...(hasFailed && { hasFailed }) };
     return this.#heldProbes.has(placeKey(copy)) ? [known, { ...copy, basis: "unprobed" }] : [known];
   }
