@@ -83,11 +83,6 @@ function allows(tie: Tie, gain: Service & { readonly node: string }, scene: Scen
   }
   if (dependent !== gain.id || (dependentRole === "promoted" && gain.role !== "promoted"))
     return true;
-  // A removed order lasts until its provider's stop has ended. The user waits where it is placed,
-  // as under a current order, although another node could take it
-  const isStopping = (one: Copy): boolean =>
-    primaries.includes(one.primitive) && one.busyWith?.task === "stop";
-  if (tie.untiedAtMs !== undefined && copies.some(isStopping)) return false;
   const tops = primaries.map((id) => rules.primitives.get(id)?.path[0]);
   const isOfProvider = (one: Copy): boolean =>
     tops.includes(rules.primitives.get(one.primitive)?.path[0]);

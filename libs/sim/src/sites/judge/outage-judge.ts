@@ -225,7 +225,7 @@ export class OutageJudge {
     return whyUnnoticed(reports());
   }
 
-  #lastWorkMs({ id }: Service, { requests, copies }: Sample): number {
+  #lastWorkMs({ id }: Service, { requests, copies, bindingRules }: Sample): number {
     if (requests.limitsActions)
       return Math.max(this.#slotTakenUntilMs, ...this.#workedAtMs.values());
     const awaited = awaitedBy(id, requests);
@@ -236,8 +236,14 @@ export class OutageJudge {
       .flatMap(({ primitive }) => [
         ...awaitedBy(primitive, this.#lastRequests.get(primitive) ?? requests),
       ]);
+    // A removed order lasts until its provider's stop has ended
+    const formerProviders = bindingRules()
+      .ties.filter(
+        ({ dependent, untiedAtMs }) => untiedAtMs !== undefined && awaited.has(dependent),
+      )
+      .flatMap(({ primaries }) => primaries);
     const isAwaited = (one: string): boolean =>
-      awaited.has(one) || isDeleted(one) || users.includes(one);
+      awaited.has(one) || isDeleted(one) || users.includes(one) || formerProviders.includes(one);
     return Math.max(0, ...[...this.#workedAtMs].map(([one, atMs]) => (isAwaited(one) ? atMs : 0)));
   }
 
