@@ -9,3 +9,4 @@ export { earlierMembers, oneWayUsesOf, usesOf } from "./uses.ts";
 export type { Use } from "./uses.ts";
 export { DiskRule } from "./disk-rule.ts";
 export type { Mount, PossibleMount } from "./disk-rule.ts";
+export { mayIgnoreFailedGain } from "./settings.ts";

@@ -48,6 +48,20 @@ export function possibleMeta<N extends MetaName>(
   return possibleTexts(sets, names).map((text) => readMeta(names[0], text));
 }
 
+/** True if `on-fail` may tell the scheduler to take a failed start or promotion for a success. */
+export function mayIgnoreFailedGain(configuration: XmlElement, id: ResourceId): boolean {
+  const ignores = ({ name, attributes, children: parts }: XmlElement): boolean => {
+    if (name === "op" && ["monitor", "stop"].includes(attributes["name"] ?? "")) return false;
+    const text = attributes["name"] === "on-fail" ? attributes["value"] : attributes["on-fail"];
+    return ["ignore", "nothing"].includes(text?.toLowerCase() ?? "") || parts.some(ignores);
+  };
+  const own = resourcePath(configuration, id).slice(-1);
+  return [
+    ...own.map((one) => withTemplate(configuration, one)),
+    ...children(configuration, "op_defaults"),
+  ].some((owner) => ignores(resolved(configuration, owner)));
+}
+
 export function possibleProperty<N extends ClusterOptionName>(
   configuration: XmlElement,
   name: N,

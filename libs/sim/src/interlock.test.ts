@@ -355,3 +355,25 @@ test("a start that is in progress at `upgrade finish` stays a holder", () => {
   site.run(20_000);
   expect(site.changes(0)).toEqual(["start app@n3"]);
 });
+
+test("an alternative whose failed start is ignored lets the other one stop", () => {
+  const start = '<op id="a-s" name="start" interval="0" on-fail="ignore"/>';
+  const site = new ScriptedSite({
+    resources:
+      primitive("a", { "target-role": "Stopped" }, start) +
+      ["b", "app"].map((id) => primitive(id)).join(""),
+    constraints: `${prefer("a", "n1", 50)}${prefer("b", "n2", 50)}${prefer("app", "n2", 50)}
+      <rsc_order id="any"><resource_set id="firsts" sequential="false" require-all="false">
+        <resource_ref id="a"/><resource_ref id="b"/></resource_set>
+      <resource_set id="last"><resource_ref id="app"/></resource_set></rsc_order>`,
+  });
+  site.exitCode = ({ resource, task }) => (resource === "a" && task === "start" ? 1 : null);
+  site.run(15_000);
+  inTurn(
+    site,
+    () => site.meta("a", { "target-role": "Started" }),
+    () => site.meta("b", { "target-role": "Stopped" }),
+  );
+  expect(refusals(site)).toEqual([]);
+  expect(site.changes(0).at(-1)).toBe("stop b@n2");
+});

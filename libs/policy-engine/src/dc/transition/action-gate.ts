@@ -5,7 +5,14 @@
 import type { XmlElement } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import { BLOCKS_META, grantedDisk, isProbe } from "@quorate/executor";
-import { Interlock, type PossibleCopy, type Refusal, type Step, gainOf } from "@quorate/interlock";
+import {
+  Interlock,
+  type PossibleCopy,
+  type Refusal,
+  type Step,
+  gainOf,
+  mayIgnoreFailedGain,
+} from "@quorate/interlock";
 import {
   type Replica,
   configuredId,
@@ -138,12 +145,19 @@ export class ActionGate {
   /** Adds what the ledger lacks: a failed start, promotion or stop, and a probe that the plan has held. */
   #withHistory(copy: PossibleCopy): readonly PossibleCopy[] {
     if (copy.basis !== "active") return [copy];
-    const history = resourceHistory(this.#options.replica.cib, copy.node, copy.resource);
-    const last = history === null ? undefined : lastOperationOf(history)?.attributes;
-    const hasFailed =
-      ["start", "promote", "stop"].includes(last?.["operation"] ?? "") && last!["rc-code"] !== "0";
-    const known = { ...copy, ...(hasFailed && { hasFailed }) };
+    const known = this.#hasFailed(copy) ? { ...copy, hasFailed: true } : copy;
     return this.#heldProbes.has(placeKey(copy)) ? [known, { ...copy, basis: "unprobed" }] : [known];
+  }
+
+  #hasFailed({ resource, node }: PossibleCopy): boolean {
+    const { replica, configuration } = this.#options;
+    const history = resourceHistory(replica.cib, node, resource);
+    const last = history === null ? undefined : lastOperationOf(history)?.attributes;
+    if (last === undefined || last["rc-code"] === "0") return false;
+    // An ignored stop has ended its holder. The planner counts on a copy whose start is ignored
+    const task = last["operation"];
+    if (task !== "start" && task !== "promote") return task === "stop";
+    return !mayIgnoreFailedGain(configuration, configuredId(resource));
   }
 
   #unprobed(primitive: ResourceId): readonly PossibleCopy[] {
