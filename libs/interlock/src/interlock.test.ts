@@ -36,7 +36,10 @@ function stepOf(text) {
   return { task, resource, node, meta: { migrate_source: "n1", migrate_target: "n2" } };
 }
 
-/** A copy is `db@n1`, with `*` if it is promoted, or with `/basis`. `lost` and `survivor` are lost. */
+/**
+ * A copy is `db@n1`, with `*` if it is promoted, or with `/basis`. The nodes `lost` and `survivor`
+ * are lost.
+ */
 function check(step, held, { ending = [], properties = {}, more = "", hasCrashed = false } = {}) {
   const copies = held.split(" ").map((text) => {
     const [resource, node, basis = "active"] = text.replace("*", "").split(/[@/]/);

@@ -118,7 +118,7 @@ export class Interlock {
     return unprobed.length === 0 ? null : unprobed;
   }
 
-  /** The cluster has already acted as if these copies had ended, so no limit leaves room for more. */
+  /** The cluster has acted as if these copies had ended, so it starts no further one. */
   #onFencingSurvivors(step: Step): readonly PossibleCopy[] | null {
     const { hasSurvivedFencing } = this.#facts;
     if (hasSurvivedFencing === undefined || !["start", "promote"].includes(step.task)) return null;

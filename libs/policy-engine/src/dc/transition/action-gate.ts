@@ -142,7 +142,7 @@ export class ActionGate {
     return this.isAddressed(copy) || this.#options.graph.actions.filter(isOperation).some(starts);
   }
 
-  /** Adds what the ledger lacks: a failed start, promotion or stop, and a probe that the plan has held. */
+  /** Adds what the ledger lacks: a failed operation, and a probe that the plan has held. */
   #withHistory(copy: PossibleCopy): readonly PossibleCopy[] {
     if (copy.basis !== "active") return [copy];
     const known = this.#hasFailed(copy) ? { ...copy, hasFailed: true } : copy;

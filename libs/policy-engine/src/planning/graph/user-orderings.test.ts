@@ -32,7 +32,8 @@ test.each([
   const configuration = parseXml(`<configuration><resources>
     <group id="g"><primitive id="volume"/><primitive id="disk"/></group>
     <primitive id="other"/><clone id="dbs"><primitive id="db"/></clone>
-  </resources><constraints><rsc_order first="disk" then="dbs"/></constraints></configuration>`).value;
+  </resources><constraints><rsc_order first="disk" then="dbs"/></constraints>
+  </configuration>`).value;
   const actions = ["stop volume", "stop disk", "stop other", ...planned].map((text, id) => {
     const [task, resource] = text.split(" ");
     // An optional order puts `other` before `disk`

@@ -1,6 +1,6 @@
 /**
  * Makes a guest in a group or clone migrate after the resources that it uses. The scheduler applies
- * an order on the parent only to the guest's start, as Pacemaker does, so it would arrive too early.
+ * an order on the parent only to the guest's start, as Pacemaker does, and not to its migration.
  */
 import { INFINITY_SCORE } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
@@ -89,7 +89,7 @@ function isNeeded(operation: Step, migration: Step, { decision, configuration }:
   return !uses.every(hasAlternative) && !isOtherPartner(decision, { migration, gain });
 }
 
-/** True if a common parent or a chain of mandatory colocations places `dependent` with `primary`. */
+/** True if a common parent or a chain of mandatory colocations ties `dependent` to `primary`. */
 function follows(decision: Decision, dependent: ResourceId, primary: ResourceId): boolean {
   const { resources } = workingStateOf(decision);
   const topOf = (id: ResourceId): Resource | undefined =>

@@ -162,7 +162,7 @@ function isPlainAbsence(entries: readonly HistoryEntry[]): boolean {
   );
 }
 
-/** Unlike in Pacemaker, "degraded" counts. Otherwise such a copy would ignore changed parameters. */
+/** Unlike in Pacemaker, "degraded" counts, so that changed parameters restart such a copy. */
 const ACTIVE: ReadonlySet<number> = new Set([
   RC.ok,
   RC.runningPromoted,
