@@ -15,11 +15,7 @@ async function run(...suites) {
   const results = await runSuites(suites, () => {});
   return {
     hasPassed: results.every(({ failure }) => failure === undefined),
-    closing: summary(suites, results, 0)
-      .trimEnd()
-      .split("\n")
-      .at(-1)
-      .replace(/ in .*/, ""),
+    closing: summary(suites, results, 0).trimEnd().split("\n").at(-1),
   };
 }
 

@@ -14,7 +14,8 @@ export function summary(suites, results, seconds) {
   const missing = suites.length - results.length;
   const rest = missing > 0 ? `; ${missing} of ${suites.length} suites not run` : "";
   const totals = countsText(total(results.map(({ counts }) => counts)));
-  const closing = `\n${totals} in ${duration(seconds)}${rest}\n`;
+  // The totals stand alone on the last line, where a CI server can read them
+  const closing = `\nFinished in ${duration(seconds)}${rest}.\n${totals}\n`;
   return [...failures, ...describeSkipped(results), "\n", heading, ...rows, closing].join("");
 }
 
