@@ -722,7 +722,7 @@ export const OF_CLUSTER = {
     legacy: "none",
   },
   "ping-cycle": {
-    about: "a ping rule places a resource that the ping clone depends on, so the rule is suspended",
+    about: "a ping rule places the ping clone, or a resource that it depends on, and is suspended",
     summary: "{cause}",
     remedy: "Let the ping clone run independently: delete or correct {id}. See `{command}`",
     command: "quorate constraint list",

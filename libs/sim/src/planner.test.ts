@@ -291,6 +291,25 @@ test("a ping rule that acts on itself is suspended, and named", () => {
   expect(faults(site)).toMatch(/ping-cycle: .*connected.*o-app-ping-clone/);
 });
 
+test.each([".*", "!^other"])(
+  "a ping rule for %s spares the ping clone, and is named",
+  (pattern) => {
+    const site = new ScriptedSite({
+      resources:
+        primitive("app") + clone("ping", {}, primitive("ping").replace("Simulated", "ping")),
+      constraints: PING_RULE.replace('rsc="app"', `rsc-pattern="${pattern}"`),
+    });
+    site.exitCode = ({ resource, task, node }) => {
+      if (resource === "ping" && task === "start" && node === "n3")
+        site.attribute(node, "pingd", "1");
+      return null;
+    };
+    site.run(30_000);
+    expect([site.on("ping"), site.on("app")]).toEqual([["n1", "n2", "n3"], ["n3"]]);
+    expect(faults(site)).toMatch(/ping-cycle: .*connected is suspended for ping-clone/);
+  },
+);
+
 test("a ping rule still acts if the ping clone needs only a clone on all nodes", () => {
   const ping = clone("ping", {}, primitive("ping").replace("Simulated", "ping"));
   const site = settled(

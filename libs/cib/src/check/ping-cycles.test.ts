@@ -54,3 +54,22 @@ test.each([
   expect(pingCycles(configurationOf(cib.root)).map(({ location }) => location)).toEqual(found);
   expect(pingWarnings(cib)).toHaveLength(found.length);
 });
+
+test.each([
+  { target: 'rsc="pings"', score: 'score="-INFINITY"', order: false, found: [null] },
+  { target: 'rsc-pattern=".*"', score: 'score="-50"', order: false, found: [null] },
+  { target: 'rsc-pattern=".*"', score: 'score-attribute="pingd"', order: false, found: [] },
+  { target: 'rsc-pattern="!^pings$"', score: 'score="-INFINITY"', order: false, found: [] },
+  { target: 'rsc-pattern="^w"', score: 'score="-INFINITY"', order: true, found: ["o"] },
+])("a rule with $target and $score", ({ target, score, order, found }) => {
+  const { cib } = parseCib(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1"
+    num_updates="0"><configuration><crm_config/><nodes/>
+    <resources><primitive id="web" class="ocf" provider="heartbeat" type="Dummy"/>
+      <clone id="pings"><primitive id="ping" class="ocf" provider="pacemaker" type="ping"/></clone>
+    </resources>
+    <constraints>${order ? '<rsc_order id="o" first="web" then="pings"/>' : ""}
+      <rsc_location id="connected" ${target}><rule id="r" ${score}>
+        <expression id="e" attribute="pingd" operation="defined"/></rule></rsc_location>
+    </constraints></configuration><status/></cib>`).value;
+  expect(pingCycles(configurationOf(cib.root)).map(({ constraint }) => constraint)).toEqual(found);
+});

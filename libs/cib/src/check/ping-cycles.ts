@@ -1,7 +1,7 @@
 /**
  * Finds the ping rules that act on themselves. A ping instance deletes its attribute when it stops.
- * If a rule on that attribute can move or stop something that the ping clone depends on, each of
- * its effects changes the attribute again.
+ * If a rule on that attribute can move or stop the ping clone, or something that it depends on,
+ * each of its effects changes the attribute again.
  */
 import { colocationsOf } from "../constraints/colocations.ts";
 import {
@@ -11,8 +11,9 @@ import {
   roleNamed,
 } from "../constraints/constraint-parts.ts";
 import { type DependencySide, dependenciesOf, ordersOf } from "../constraints/orders.ts";
+import { compilePattern } from "../posix-regex.ts";
 import type { XmlElement } from "../types.ts";
-import { INFINITY_SCORE } from "../values.ts";
+import { INFINITY_SCORE, parseScore } from "../values.ts";
 import { child, children, descendants } from "../xml/element.ts";
 import { memoized } from "../xml/memoize.ts";
 
@@ -23,6 +24,7 @@ export interface PingResource {
   readonly attribute: string;
   /** The attribute's value on a node that reaches all hosts. */
   readonly bestValue: string;
+  readonly isOnAllNodes: boolean;
   readonly readers: readonly XmlElement[];
   /** The ways in which other resources can keep it from running. */
   readonly needs: readonly Influence[];
@@ -31,8 +33,11 @@ export interface PingResource {
 export interface PingCycle {
   /** The id of the location constraint. */
   readonly location: string;
-  /** The id of the order or colocation that makes the ping clone a dependent. */
-  readonly constraint: string;
+  /**
+   * The id of the order or colocation that makes the ping clone a dependent. Null if the location
+   * closes the cycle only by placing the ping clone itself.
+   */
+  readonly constraint: string | null;
   readonly ping: PingResource;
 }
 
@@ -49,16 +54,19 @@ interface Influence {
 
 export const pingCycles: (configuration: XmlElement) => readonly PingCycle[] = memoized(
   (configuration) =>
-    pingResources(configuration)
-      .filter(({ needs }) => needs.length > 0)
-      .flatMap((ping) => {
-        const needOf = needsByCause(ping, configuration);
-        return ping.readers.flatMap((location) => {
-          const [need] = placedBy(location, configuration).flatMap((one) => needOf.get(one) ?? []);
-          if (need === undefined) return [];
-          return { location: idOf(location), constraint: idOf(need.constraint), ping };
-        });
-      }),
+    pingResources(configuration).flatMap((ping) => {
+      const needOf = needsByCause(ping, configuration);
+      return ping.readers.flatMap((location): PingCycle | [] => {
+        const placed = placedBy(location, configuration);
+        const [need] = placed.flatMap((one) => needOf.get(one) ?? []);
+        const cycle = { location: idOf(location), ping };
+        if (need !== undefined) return { ...cycle, constraint: idOf(need.constraint) };
+        const canMovePing = !ping.isOnAllNodes || canBan(location);
+        return canMovePing && placed.includes(`${ping.id} started`)
+          ? { ...cycle, constraint: null }
+          : [];
+      });
+    }),
 );
 
 export function pingResources(configuration: XmlElement): readonly PingResource[] {
@@ -76,7 +84,8 @@ export function pingResources(configuration: XmlElement): readonly PingResource[
       const needs = influences(configuration)
         .filter(({ to, isBinding }) => isBinding && to.includes(`${idOf(top)} started`))
         .filter(({ users }) => users?.some(restartsPing) ?? true);
-      return { id: idOf(top), attribute, bestValue: bestValueOf(ping), readers, needs };
+      const facts = { attribute, bestValue: bestValueOf(ping), readers, needs };
+      return { id: idOf(top), isOnAllNodes: isOnAllNodes(top, configuration), ...facts };
     });
   });
 }
@@ -113,6 +122,7 @@ function needsByCause(
   ping: PingResource,
   configuration: XmlElement,
 ): ReadonlyMap<string, Influence> {
+  if (ping.needs.length === 0) return new Map();
   const edges = influences(configuration).flatMap(({ from, to }) =>
     to.map((one) => ({ from, one })),
   );
@@ -130,12 +140,28 @@ function needsByCause(
 function placedBy(location: XmlElement, configuration: XmlElement): readonly string[] {
   const parts = [location, ...descendants(location)];
   const sets = children(location, "resource_set");
-  const names = [location.attributes["rsc"] ?? "", ...sets.flatMap(membersOf)];
+  const { rsc = "", "rsc-pattern": pattern } = location.attributes;
+  const names =
+    pattern === undefined ? [rsc, ...sets.flatMap(membersOf)] : matching(pattern, configuration);
   const isAboutPromotion = parts.some(
     ({ attributes }) => roleNamed(attributes["role"]) === "promoted",
   );
   const role = isAboutPromotion ? "promoted" : "started";
   return primitivesNamed(configuration, names).map(({ top }) => `${idOf(top)} ${role}`);
+}
+
+/** Returns the ids of the top-level resources that an `rsc-pattern` selects. */
+function matching(pattern: string, configuration: XmlElement): readonly string[] {
+  const isInverted = pattern.startsWith("!");
+  const compiled = compilePattern(isInverted ? pattern.slice(1) : pattern);
+  const ids = (child(configuration, "resources")?.children ?? []).map(idOf);
+  return ids.filter((id) => compiled !== null && (compiled.match(id) === null) === isInverted);
+}
+
+function canBan(location: XmlElement): boolean {
+  return children(location, "rule").some(
+    ({ attributes }) => parseScore(attributes["score"] ?? null) < 0,
+  );
 }
 
 function reads(location: XmlElement, name: string): boolean {

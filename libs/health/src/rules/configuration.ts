@@ -79,10 +79,13 @@ function isOn(sets: readonly XmlElement[], name: string): boolean {
 function pingCycleFindings(configuration: XmlElement): readonly Finding[] {
   const byPing = Map.groupBy(pingCycles(configuration), ({ ping }) => ping.id);
   return [...byPing].map(([resource, cycles]) => {
-    const { constraint: id } = cycles[0]!;
+    const { location, constraint } = cycles[0]!;
+    const alike = cycles.filter((one) => (one.constraint === null) === (constraint === null));
+    const rule = `The ping rule of ${alike.map((one) => one.location).join(", ")} is suspended`;
     const cause =
-      `The ping rule of ${cycles.map(({ location }) => location).join(", ")} is suspended: ` +
-      `it would move a resource on which ${resource} depends, by constraint ${id}`;
-    return finding("ping-cycle", { resource, id, cause });
+      constraint === null
+        ? `${rule} for ${resource}, which sets the attribute that the rule reads`
+        : `${rule}: it would move a resource on which ${resource} depends, by constraint ${constraint}`;
+    return finding("ping-cycle", { resource, id: constraint ?? location, cause });
   });
 }

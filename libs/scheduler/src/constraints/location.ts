@@ -10,6 +10,7 @@ import { plainContext, noteRecheck } from "../model/cluster.ts";
 import { findNode } from "../model/find-node.ts";
 import { inNameOrder } from "../model/sort-by-name.ts";
 import type { Node, Resource } from "../model/working-types.ts";
+import { topOf } from "../model/resource.ts";
 import { parseRole } from "../model/role.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import type { Discovery, ScoreTable } from "../model/score-table.ts";
@@ -192,8 +193,10 @@ function addRuleLocation(
   if (role === null) return;
   noteExclusive(resource, discovery);
   const assumed = new Map(
-    cluster.assumed.flatMap(({ constraint, name, value }) =>
-      constraint === id ? [[name, value]] : [],
+    cluster.assumed.flatMap(({ constraint, onlyFor, name, value }) =>
+      constraint === id && (onlyFor === undefined || onlyFor === topOf(resource).id)
+        ? [[name, value]]
+        : [],
     ),
   );
   const scores: { node: Node; score: number }[] = [];

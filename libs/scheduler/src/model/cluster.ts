@@ -30,6 +30,8 @@ export interface LocationConstraint {
 /** The rules of one location constraint read this value of a node attribute on every node. */
 export interface AssumedAttribute {
   readonly constraint: string;
+  /** The id of the one top-level resource for which they do. Default: all. */
+  readonly onlyFor?: string;
   readonly name: string;
   readonly value: string;
 }

@@ -4,8 +4,9 @@ import type { AssumedAttribute } from "@quorate/scheduler";
 import type { Snapshot } from "./rule.ts";
 
 export function suspendPingCycles({ configuration }: Snapshot): readonly AssumedAttribute[] {
-  return pingCycles(configuration).map(({ location, ping }) => ({
+  return pingCycles(configuration).map(({ location, constraint, ping }) => ({
     constraint: location,
+    ...(constraint === null && { onlyFor: ping.id }),
     name: ping.attribute,
     value: ping.bestValue,
   }));
