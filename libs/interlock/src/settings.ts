@@ -49,17 +49,27 @@ export function possibleMeta<N extends MetaName>(
 }
 
 /** True if `on-fail` may tell the scheduler to take a failed start or promotion for a success. */
-export function mayIgnoreFailedGain(configuration: XmlElement, id: ResourceId): boolean {
-  const ignores = ({ name, attributes, children: parts }: XmlElement): boolean => {
-    if (name === "op" && ["monitor", "stop"].includes(attributes["name"] ?? "")) return false;
-    const text = attributes["name"] === "on-fail" ? attributes["value"] : attributes["on-fail"];
-    return ["ignore", "nothing"].includes(text?.toLowerCase() ?? "") || parts.some(ignores);
-  };
-  const own = resourcePath(configuration, id).slice(-1);
-  return [
-    ...own.map((one) => withTemplate(configuration, one)),
-    ...children(configuration, "op_defaults"),
-  ].some((owner) => ignores(resolved(configuration, owner)));
+export function mayIgnoreFailedGain(
+  configuration: XmlElement,
+  id: ResourceId,
+  task: "start" | "promote",
+): boolean {
+  const onFailOf = ({ attributes, children: parts }: XmlElement): readonly string[] => [
+    ...[attributes[attributes["name"] === "on-fail" ? "value" : "on-fail"] ?? []].flat(),
+    ...parts.flatMap(onFailOf),
+  ];
+  const operations = resourcePath(configuration, id)
+    .slice(-1)
+    .flatMap((one) => children(withTemplate(configuration, one), "operations"))
+    .flatMap((one) => resolved(configuration, one).children)
+    .filter(({ attributes }) => attributes["name"]?.toLowerCase() === task);
+  // A template's operation may be replaced, so only a single one certainly overrides the defaults
+  const [first, ...others] = operations;
+  const isOverridden = others.length === 0 && first?.attributes["on-fail"] !== undefined;
+  const defaults = isOverridden ? [] : children(configuration, "op_defaults");
+  return [...operations, ...defaults.map((one) => resolved(configuration, one))]
+    .flatMap(onFailOf)
+    .some((text) => ["ignore", "nothing"].includes(text.toLowerCase()));
 }
 
 export function possibleProperty<N extends ClusterOptionName>(

@@ -157,7 +157,7 @@ export class ActionGate {
     // An ignored stop has ended its holder. The planner counts on a copy whose start is ignored
     const task = last["operation"];
     if (task !== "start" && task !== "promote") return task === "stop";
-    return !mayIgnoreFailedGain(configuration, configuredId(resource));
+    return !mayIgnoreFailedGain(configuration, configuredId(resource), task);
   }
 
   #unprobed(primitive: ResourceId): readonly PossibleCopy[] {
