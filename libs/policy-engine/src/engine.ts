@@ -357,6 +357,7 @@ export class Engine {
       isolation,
     } = this.#parts;
     const { nowMs } = time;
+    const sinceLastMs = nowMs - observations.tickedAtMs;
     observations.tickedAtMs = nowMs;
     if (this.clusterUuid === null) {
       const identity = discovery.tick(nowMs);
@@ -368,7 +369,7 @@ export class Engine {
     twoNode.tick(nowMs);
     const mayCampaign = this.#parts.mayCampaign(nowMs);
     const { skipsRaftTicks, isActive: isInIdleMode, quietMs } = this.idleMode;
-    if (!skipsRaftTicks) consensus.tick(mayCampaign);
+    if (!skipsRaftTicks) consensus.tick(mayCampaign, sinceLastMs);
     const idleMs = isInIdleMode ? quietMs : 0;
     for (const alarm of staleStore.announce(time, twoNode.peer, idleMs))
       clientRequests.add(alarm.requestId, alarm, nowMs);

@@ -97,6 +97,7 @@ class Cluster {
       configHash: "h",
       electionTicks: 20,
       heartbeatTicks: 2,
+      tickMs: 50,
       campaignStaggerMs: 60,
       helloIntervalMs: 200,
       requestTimeoutMs: 10_000,

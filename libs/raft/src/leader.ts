@@ -75,14 +75,14 @@ export function beginTransfer(state: RaftState, to: NodeName): void {
 
 /**
  * Schedules heartbeats, times out a transfer, and runs check-quorum (after the first full election
- * timeout).
+ * timeout). A late tick sends a heartbeat, so that short stalls do not add up to a long silence.
  */
-export function tickLeader(state: RaftState, roleState: LeaderState): void {
+export function tickLeader(state: RaftState, roleState: LeaderState, isLate: boolean): void {
   const { electionTicks, heartbeatTicks } = state.config;
   roleState.ticks += 1;
   const idleTicks = Math.max(heartbeatTicks, Math.floor(electionTicks / 4));
   const sinceLast = roleState.ticks - roleState.heartbeatTick;
-  if (sinceLast >= (isIdle(state, roleState) ? idleTicks : heartbeatTicks)) {
+  if (isLate || sinceLast >= (isIdle(state, roleState) ? idleTicks : heartbeatTicks)) {
     roleState.heartbeatDue = true;
     roleState.heartbeatTick = roleState.ticks;
   }

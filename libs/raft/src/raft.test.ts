@@ -624,6 +624,13 @@ test("heartbeats slow down while all followers are up to date", () => {
   expect(heartbeats(6)).toEqual([1, 3, 5]);
 });
 
+test("a late tick sends a heartbeat at once", () => {
+  const all = "b: appendReply t2 yes 1 round 0 + c: appendReply t2 yes 1 round 0";
+  const { raft } = startFrom("election 40", `${LEADS}; ${all}`);
+  expect(raft.step([{ kind: "tick" }]).messages).toEqual([]);
+  expect(raft.step([{ kind: "tick", isLate: true }]).messages).toHaveLength(2);
+});
+
 test("throws on seeing a second leader in the same term", () => {
   const { raft } = startFrom("", LEADS);
   expect(() => raft.step(inputsOf("b: append t2 prev 0/0 [2] commit 1 round 0"))).toThrow(

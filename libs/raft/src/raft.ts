@@ -142,7 +142,8 @@ export function createRaft(config: RaftConfig, stored: StoredState, seed: number
 function handleInput(state: RaftState, input: Input): void {
   switch (input.kind) {
     case "tick":
-      if (state.roleState.role === "leader") tickLeader(state, state.roleState);
+      if (state.roleState.role === "leader")
+        tickLeader(state, state.roleState, input.isLate === true);
       else tickElection(state, input.isPassive === true);
       return;
     case "message":

@@ -127,8 +127,11 @@ export type Message = { readonly from: NodeName; readonly to: NodeName; readonly
 export type Role = "follower" | "preCandidate" | "candidate" | "leader";
 
 export type Input =
-  /** With `isPassive`, the member does not campaign even if its election timer has expired. */
-  | { readonly kind: "tick"; readonly isPassive?: true }
+  /**
+   * With `isPassive`, the member does not campaign even if its election timer has expired.
+   * `isLate` says that ticks were missed, which the other members have counted.
+   */
+  | { readonly kind: "tick"; readonly isPassive?: true; readonly isLate?: true }
   | { readonly kind: "message"; readonly message: Message }
   | { readonly kind: "propose"; readonly data: readonly Uint8Array[] }
   /**

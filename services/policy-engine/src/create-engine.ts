@@ -50,6 +50,7 @@ function engineConfig(config: QuorateConfig, initialCib: string | null): EngineC
     configHash: configHash(config),
     electionTicks: policyEngine.electionTicks,
     heartbeatTicks: policyEngine.heartbeatTicks,
+    tickMs: policyEngine.tickMs,
     claimTimeoutMs: policyEngine.claimTimeoutMs,
     hasWatchdog: config.watchdog.device !== null,
     idleMode: allowsIdleMode(config),

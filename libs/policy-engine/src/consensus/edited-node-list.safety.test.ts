@@ -42,6 +42,7 @@ function engineOf(listed: readonly string[], identity: StoredIdentity): Engine {
       bootstrapListenMs: 3_000,
       electionTicks: 20,
       heartbeatTicks: 2,
+      tickMs: 50,
       campaignStaggerMs: 60,
       helloIntervalMs: 200,
       requestTimeoutMs: 10_000,

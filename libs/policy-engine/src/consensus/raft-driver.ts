@@ -15,7 +15,7 @@ import { isAskedToLeave } from "../node-state/leave-request.ts";
 export interface RaftDriverOptions {
   readonly config: Pick<
     EngineConfig,
-    "node" | "witnesses" | "electionTicks" | "heartbeatTicks" | "campaignStaggerMs"
+    "node" | "witnesses" | "tickMs" | "electionTicks" | "heartbeatTicks" | "campaignStaggerMs"
   >;
   readonly store: LocalStore;
   readonly stored: StoredState;
@@ -90,9 +90,15 @@ export class RaftDriver {
   }
 
   /** With `mayCampaign` false, this node never starts an election. */
-  tick(mayCampaign: boolean): void {
-    const { store, out } = this.#options;
-    if (store.isMember) out.raft({ kind: "tick", ...(mayCampaign ? {} : { isPassive: true }) });
+  tick(mayCampaign: boolean, sinceLastMs: number): void {
+    const { config, store, out } = this.#options;
+    const isLate = sinceLastMs > 2 * config.tickMs;
+    if (store.isMember)
+      out.raft({
+        kind: "tick",
+        ...(!mayCampaign && { isPassive: true }),
+        ...(isLate && { isLate }),
+      });
   }
 
   /**

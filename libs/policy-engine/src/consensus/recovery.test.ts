@@ -19,6 +19,7 @@ const RULES = {
   configHash: "h",
   electionTicks: 20,
   heartbeatTicks: 2,
+  tickMs: 50,
   campaignStaggerMs: 60,
   helloIntervalMs: 200,
   requestTimeoutMs: 10_000,

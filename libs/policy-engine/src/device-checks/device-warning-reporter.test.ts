@@ -36,6 +36,7 @@ function engineWith(initialCib: string): Engine {
       configHash: "h",
       electionTicks: 20,
       heartbeatTicks: 2,
+      tickMs: 50,
       campaignStaggerMs: 60,
       helloIntervalMs: 200,
       requestTimeoutMs: 10_000,

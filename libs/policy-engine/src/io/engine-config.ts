@@ -46,6 +46,7 @@ export interface EngineConfig extends DcConfig {
   /** How long to listen for other nodes before bootstrapping a cluster. Default: 0. */
   readonly bootstrapListenMs?: number;
   readonly configHash: string;
+  readonly tickMs: number;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   /** After the leader fails, followers campaign in rank order with this delay between them. */

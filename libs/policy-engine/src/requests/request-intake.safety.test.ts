@@ -51,6 +51,7 @@ function engine(): Engine {
       configHash: "h",
       electionTicks: 20,
       heartbeatTicks: 2,
+      tickMs: 50,
       campaignStaggerMs: 60,
       helloIntervalMs: 200,
       requestTimeoutMs: 10_000,

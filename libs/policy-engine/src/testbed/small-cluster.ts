@@ -62,6 +62,7 @@ export class Cluster {
       configHash: "h",
       electionTicks: 20,
       heartbeatTicks: 2,
+      tickMs: 50,
       campaignStaggerMs: 60,
       helloIntervalMs: 200,
       requestTimeoutMs: 10_000,

@@ -382,6 +382,7 @@ function engineConfig(
     bootstrapListenMs: listed === world.initialNodes ? 0 : 3_000,
     electionTicks: 20,
     heartbeatTicks: 2,
+    tickMs: TICK_MS,
     campaignStaggerMs: 60,
     helloIntervalMs: 200,
     requestTimeoutMs: 10_000,
