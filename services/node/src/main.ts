@@ -26,6 +26,7 @@ await runUntilSignal({
   log,
   settings,
   locksMemory: true,
+  runsRaft: true,
   deadlineMs: STOP_DEADLINE_MS,
   start: () => node.start(),
   take: (plan) => node.take(plan),

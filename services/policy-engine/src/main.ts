@@ -13,6 +13,7 @@ await runUntilSignal({
   log,
   settings,
   locksMemory: true,
+  runsRaft: true,
   deadlineMs: 10_000,
   start: () => policyEngine.start(),
   take: (plan) => policyEngine.useNetwork(plan.config),

@@ -31,3 +31,19 @@ test.runIf(existsSync("/proc/self/autogroup")).each([
   });
   expect(told).toMatch(new RegExp(`^/autogroup-\\d+ nice ${want}\n`));
 });
+
+// Skipped without root
+test.runIf(process.getuid() === 0).each([
+  { nice: -10, want: "-17 -10\n" },
+  { nice: 0, want: "0 0\n" },
+])("at niceness $nice, the main thread and a worker have $want", ({ nice, want }) => {
+  const module = JSON.stringify(new URL("cpu-priority.ts", import.meta.url).href);
+  const worker = `(await import(${module})).yieldToMainThread();
+    console.log((await import("node:os")).getPriority(process.pid), (await import("node:os")).getPriority());`;
+  const main = `(await import("node:os")).setPriority(${nice});
+    (await import(${module})).preferMainThread({ debug() {} });
+    new (await import("node:worker_threads")).Worker(${JSON.stringify(worker)}, { eval: true });`;
+  const env = { ...process.env, NO_COLOR: "1" };
+  const words = ["--input-type=module", "-e", main];
+  expect(execFileSync(process.execPath, words, { encoding: "utf8", env })).toBe(want);
+});

@@ -5,7 +5,7 @@ import { QUORATE_ERRORS, type QuorateError } from "@quorate/core";
 import type { Logger } from "../logger.ts";
 import { TimeLimit } from "../time/time-limit.ts";
 import { createMemoryLock } from "./memory-lock.ts";
-import { honourNice } from "./cpu-priority.ts";
+import { honourNice, preferMainThread } from "./cpu-priority.ts";
 import { compactHeapWhenIdle, releaseMemoryNow, trimMallocWhenIdle } from "./release-memory.ts";
 import { Reloads } from "./reloads.ts";
 import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
@@ -36,6 +36,8 @@ export interface Lifecycle {
    * node fenced.
    */
   readonly locksMemory?: boolean;
+  /** The main thread then precedes the other threads, because its delays cause elections. */
+  readonly runsRaft?: boolean;
   /** If true, the main thread must never pause, so its heap is compacted only before `start`. */
   readonly isRealTime?: boolean;
   /** Set after `start`, because they invalidate cached code. They slow the start of any thread. */
@@ -71,6 +73,7 @@ export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
   const reloads = settings === undefined || isatty(0) ? null : new Reloads(settings, take);
 
   honourNice(log);
+  if (lifecycle.runsRaft === true) preferMainThread(log);
   // Node.js would hold the compiled code in memory, and write it only on exit, never after a crash.
   // A real-time service must be able to restart while its disk is stalled.
   if (lifecycle.isRealTime !== true) flushCompileCache();

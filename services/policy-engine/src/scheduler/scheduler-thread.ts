@@ -11,7 +11,7 @@ import {
   planTransition,
   serviceOutlook,
 } from "@quorate/policy-engine";
-import { compactHeapWhenIdle } from "@quorate/runtime";
+import { compactHeapWhenIdle, yieldToMainThread } from "@quorate/runtime";
 import { type DecisionRecord, recordDecision } from "../store/decision-record.ts";
 import { tuneGarbageCollector } from "./gc-tuning.ts";
 import { type PackedDecision, packDecision } from "./packed-decision.ts";
@@ -47,6 +47,7 @@ export type ScheduleReply =
   /** The scheduler failed on this CIB. */
   | { readonly token: number; readonly decision: null; readonly problem: string };
 
+yieldToMainThread();
 const collect = tuneGarbageCollector();
 compactHeapWhenIdle();
 const warmUp = createWarmUp(() => performance.now());
