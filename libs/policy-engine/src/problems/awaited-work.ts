@@ -41,15 +41,33 @@ export function awaitingWork(
   ]);
 }
 
-function withSuccessors(actions: readonly Action[], first: readonly Action[]): readonly Action[] {
+/** The DC asks every second, and a graph may have 100,000 edges. */
+const FOLLOWERS = new WeakMap<readonly Action[], readonly (readonly ActionId[])[]>();
+
+function followersIn(actions: readonly Action[]): readonly (readonly ActionId[])[] {
+  const known = FOLLOWERS.get(actions);
+  if (known !== undefined) return known;
   const followers = actions.map((): ActionId[] => []);
   for (const { id, after } of actions) for (const before of after) followers[before]!.push(id);
-  const found = new Set(first.map(({ id }) => id));
-  // The loop also visits the ids that it adds
-  for (const id of found) for (const next of followers[id]!) found.add(next);
-  return actions.filter(({ id }) => found.has(id));
+  FOLLOWERS.set(actions, followers);
+  return followers;
+}
+
+function withSuccessors(actions: readonly Action[], first: readonly Action[]): readonly Action[] {
+  const followers = followersIn(actions);
+  const isFound = new Uint8Array(actions.length);
+  const open = first.map(({ id }) => id);
+  for (let id = open.pop(); id !== undefined; id = open.pop()) {
+    if (isFound[id] === 1) continue;
+    isFound[id] = 1;
+    for (const next of followers[id]!) open.push(next);
+  }
+  return actions.filter(({ id }) => isFound[id] === 1);
 }
 
 function resourcesOf(actions: readonly Action[]): readonly ResourceId[] {
-  return actions.flatMap(({ kind, resource }) => (kind === "rsc" ? (resource ?? []) : []));
+  const resources = new Set<ResourceId>();
+  for (const { kind, resource } of actions)
+    if (kind === "rsc" && resource !== null) resources.add(resource);
+  return [...resources];
 }

@@ -33,41 +33,53 @@ export function outdatesPlan({ status, rc, operation }: OperationResult): boolea
 export function withProbesFirst(graph: Graph, replica: Replica): Graph {
   const probes = graph.actions.filter((action) => action.kind === "rsc" && isProbe(action));
   if (probes.length === 0) return graph;
-  const [tied, mandatory] = [tiedSets(replica), mandatorySets(replica)];
-  const top = ({ resource }: Action): ResourceId => topOf(replica, resource!);
-  const recovering = new Set(
-    recoveredResources(graph, replica).map((id) => mandatory(topOf(replica, id))),
-  );
-  const tiedKey = (action: Action): string => `${tied(top(action))}_probed_0`;
-  const keyOf = (action: Action): string => {
-    const set = mandatory(top(action));
-    return recovering.has(set) ? `${set}_probed_for_recovery_0` : tiedKey(action);
-  };
-  const awaitedKeys = new Set(graph.actions.filter(({ kind }) => kind === "rsc").map(keyOf));
+  const keysOf = barrierKeys(graph, replica);
+  const awaitedKeys = new Set([...keysOf.values()].map(({ awaited }) => awaited));
   // One pseudo action for each set of resources keeps the number of edges linear
   const barriers = new Map<string, Action & { readonly after: ActionId[] }>();
   for (const probe of probes)
-    for (const key of new Set([keyOf(probe), tiedKey(probe)])) {
+    for (const key of keysOf.get(probe.resource!)!.fed) {
       if (!awaitedKeys.has(key)) continue;
-      const id = graph.actions.length + barriers.size;
-      const point = { id, kind: "pseudo", task: "probed", key } as const;
-      if (!barriers.has(key))
+      if (!barriers.has(key)) {
+        const id = graph.actions.length + barriers.size;
+        const point = { id, kind: "pseudo", task: "probed", key } as const;
         barriers.set(key, { ...probe, ...point, node: null, agent: null, after: [] });
+      }
       barriers.get(key)!.after.push(probe.id);
     }
   const fencings = graph.actions.filter(({ kind }) => kind === "fence");
   const exempt = withPredecessors(graph.actions, [...probes, ...fencings]);
-  const awaitedBy = (action: Action): readonly Action[] => {
-    if (exempt.has(action.id)) return [];
-    const barrier = action.kind === "rsc" ? barriers.get(keyOf(action)) : undefined;
-    return barrier === undefined ? [] : [barrier];
-  };
   const actions = graph.actions.map((action) => {
-    const awaited = awaitedBy(action).map(({ id }) => id);
-    if (awaited.length === 0) return action;
-    return { ...action, after: [...new Set([...action.after, ...awaited])].sort((a, b) => a - b) };
+    if (action.kind !== "rsc" || exempt.has(action.id)) return action;
+    const barrier = barriers.get(keysOf.get(action.resource!)!.awaited);
+    if (barrier === undefined) return action;
+    return { ...action, after: [...new Set([...action.after, barrier.id])].sort((a, b) => a - b) };
   });
   return { ...graph, actions: [...actions, ...barriers.values()] };
+}
+
+interface BarrierKeys {
+  /** The barrier for which the resource's operations wait. */
+  readonly awaited: string;
+  /** The barriers that wait for its probes. */
+  readonly fed: readonly string[];
+}
+
+/** Has an entry for each resource with an operation in the graph. */
+function barrierKeys(graph: Graph, replica: Replica): ReadonlyMap<ResourceId, BarrierKeys> {
+  const [tied, mandatory] = [tiedSets(replica), mandatorySets(replica)];
+  const recovering = new Set(
+    recoveredResources(graph, replica).map((id) => mandatory(topOf(replica, id))),
+  );
+  const keys = new Map<ResourceId, BarrierKeys>();
+  for (const { kind, resource } of graph.actions) {
+    if (kind !== "rsc" || keys.has(resource!)) continue;
+    const top = topOf(replica, resource!);
+    const [set, tiedKey] = [mandatory(top), `${tied(top)}_probed_0`];
+    const awaited = recovering.has(set) ? `${set}_probed_for_recovery_0` : tiedKey;
+    keys.set(resource!, { awaited, fed: awaited === tiedKey ? [awaited] : [awaited, tiedKey] });
+  }
+  return keys;
 }
 
 /**
