@@ -166,3 +166,4 @@ export type { CrashReportStatus } from "./crash-report-status.ts";
 export { stopWaitSeconds } from "./stop-wait.ts";
 export { zoneAbbreviationWarning } from "./zone-abbreviation.ts";
 export { DEVICE_NOT_TESTED } from "./untested-device.ts";
+export { SLICE_ITEMS, type Steps, mapInSteps, runAtOnce } from "./steps.ts";

@@ -32,7 +32,7 @@ export { parseRole } from "./model/role.ts";
 export { expandTemplate } from "./read/templates.ts";
 export { PENDING_NAMES } from "./read/to-public-cluster-state.ts";
 export { FENCING_DISABLED_WARNING } from "./report/warnings.ts";
-export { readState, schedule } from "./schedule.ts";
+export { readState, readStateInSteps, schedule } from "./schedule.ts";
 export { simulateGraph } from "./simulate.ts";
 export type { Simulation } from "./simulate.ts";
 export type {
@@ -70,7 +70,7 @@ export { withoutNegativeProbes } from "./without-probes.ts";
 export { simulateCib } from "./simulation-report.ts";
 export type { Execution, SimulationReport } from "./simulation-report.ts";
 export { withAssumedDigests } from "./masked-digests.ts";
-export { cloneMetaOf, eachStartCall, startCalls } from "./start-calls.ts";
+export { cloneMetaOf, startCalls, startCallsInSteps } from "./start-calls.ts";
 export { afterDrbdResync } from "./why/data-safety-constraints.ts";
 export {
   withConstraint,

@@ -7,6 +7,7 @@
  */
 import type { Cib } from "@quorate/cib";
 import { child } from "@quorate/cib";
+import type { Steps } from "@quorate/core";
 import {
   type Amendment,
   applyAmendments,
@@ -38,7 +39,7 @@ import { settleStrandedProviders } from "./order/stranded-providers.ts";
 import { reportState } from "./read/to-public-cluster-state.ts";
 import { recordDevices } from "./read/history/device-digests.ts";
 import { recordLocks } from "./read/shutdown-locks.ts";
-import { readCluster } from "./read/history/read-cluster.ts";
+import { readCluster, readClusterInSteps } from "./read/history/read-cluster.ts";
 import { reportAssignments } from "./report/assignments.ts";
 import { buildGraph } from "./report/graph.ts";
 import { summarizeActions, summarizeFencing } from "./report/summary.ts";
@@ -50,6 +51,10 @@ import type { ClusterState, Decision } from "./types.ts";
 /** Returns the current cluster state without making a decision. */
 export function readState(cib: Cib, nowMs: number): ClusterState {
   return reportState(readCluster(cib, nowMs).cluster);
+}
+
+export function* readStateInSteps(cib: Cib, nowMs: number): Steps<ClusterState> {
+  return reportState((yield* readClusterInSteps(cib, nowMs)).cluster);
 }
 
 /**

@@ -1,9 +1,9 @@
 /** Computes what an agent would be given if its resource started on a node. Pure. */
 import { type Cib, makeElement, parseBoolean, withSection } from "@quorate/cib";
-import type { NodeName, ResourceId } from "@quorate/core";
+import { type NodeName, type ResourceId, type Steps, mapInSteps, runAtOnce } from "@quorate/core";
 import { nodeContext } from "./model/cluster.ts";
 import { leavesOf } from "./model/resource.ts";
-import { readCluster } from "./read/history/read-cluster.ts";
+import { readCluster, readClusterInSteps } from "./read/history/read-cluster.ts";
 import { resourceParameters } from "./read/operations.ts";
 import { cloneMeta } from "./report/graph.ts";
 
@@ -24,32 +24,30 @@ export function startCalls(
   nowMs: number,
   node: NodeName,
 ): ReadonlyMap<ResourceId, StartCall> {
-  return new Map(eachStartCall(cib, nowMs, node));
+  return runAtOnce(startCallsInSteps(cib, nowMs, node));
 }
 
-/** Like `startCalls`, but computes each call only when it is taken. */
-export function* eachStartCall(
+export function* startCallsInSteps(
   cib: Cib,
   nowMs: number,
   node: NodeName,
-): Iterable<[ResourceId, StartCall]> {
+): Steps<ReadonlyMap<ResourceId, StartCall>> {
   const root = withSection(cib.root, makeElement("status"));
-  const { cluster } = readCluster({ ...cib, root }, nowMs);
+  const { cluster } = yield* readClusterInSteps({ ...cib, root }, nowMs);
   const own = cluster.nodes.find(({ name }) => name === node);
-  const seen = new Set<ResourceId>();
-  if (own === undefined || own.maintenance) return;
+  const calls = new Map<ResourceId, StartCall>();
+  if (own === undefined || own.maintenance) return calls;
   const context = nodeContext(cluster, own);
-  for (const leaf of cluster.resources.flatMap(leavesOf)) {
+  yield* mapInSteps(cluster.resources.flatMap(leavesOf), (leaf) => {
     const isExempt = parseBoolean(leaf.meta.get("node-checks") ?? "") === false;
-    if (isExempt || !leaf.managed || seen.has(leaf.configId)) continue;
-    seen.add(leaf.configId);
-    const call: StartCall = {
+    if (isExempt || !leaf.managed || calls.has(leaf.configId)) return;
+    calls.set(leaf.configId, {
       parameters: Object.fromEntries(resourceParameters(cluster, leaf, context)),
       meta: Object.fromEntries(cloneMeta(leaf)),
       ...(leaf.mayMigrate && { canMigrate: true }),
-    };
-    yield [leaf.configId, call];
-  }
+    });
+  });
+  return calls;
 }
 
 /** Returns the meta attributes from which each primitive's agent learns that it is in a clone. */

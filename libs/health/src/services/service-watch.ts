@@ -6,12 +6,13 @@
 import type { Cib } from "@quorate/cib";
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
-import { type ClusterState, type Decision, readState } from "@quorate/scheduler";
+import type { ClusterState, Decision } from "@quorate/scheduler";
 import { type Finding, type Recorded, conditionKey } from "../condition.ts";
 import { rootCauses, shortfallFinding } from "../rules/service.ts";
 import type { Shortfall } from "./shortfall.ts";
 import { isPrimary, servingInstances } from "./affected-primitives.ts";
 import { judgeServices } from "./judge-services.ts";
+import { StateReading } from "./state-reading.ts";
 import { finding } from "../finding.ts";
 
 export interface ServiceOutlook {
@@ -45,8 +46,6 @@ const STANDSTILL_MS = 10_000;
 const PAUSED_STANDSTILL_MS = 2_000;
 /** Added to `workMs`. Work that keeps repeating delays an alarm for no longer than that sum. */
 const WORK_MARGIN_MS = 60_000;
-/** In a large cluster, reading the state is too costly for every second of a transition. */
-const READING_AGE_MS_MAX = 5_000;
 /** A cluster that starts may have thousands of such services, and the list is replicated. */
 const RECOVERING_MAX = 10;
 
@@ -56,7 +55,8 @@ export function serviceOutlook(decision: Decision): ServiceOutlook {
 }
 
 export class ServiceWatch {
-  readonly #inputOf: (replica: Replica) => Cib;
+  /** Its owner calls `advance` while it is being renewed. */
+  readonly reading: StateReading;
   #shortfalls: readonly Shortfall[] = [];
   /** Problems that the cluster repairs within moments, so that the next decision may lack them. */
   #momentary: readonly Shortfall[] = [];
@@ -64,14 +64,12 @@ export class ServiceWatch {
   #waits = new Map<string | null, Wait>();
   /** Only the first decision may know the time that a starting agent needs. */
   #extraMs = new Map<string, number | undefined>();
-  #read: { readonly cib: Cib; readonly state: ClusterState; readonly atMs: MonotonicMs } | null =
-    null;
   #hasResumed = false;
   #recovering: readonly Recorded[] = [];
 
   /** `inputOf` returns the scheduler's input. */
   constructor(inputOf: (replica: Replica) => Cib) {
-    this.#inputOf = inputOf;
+    this.reading = new StateReading(inputOf);
   }
 
   /** The services whose alarm was delayed by work, at the last call of `findings`. */
@@ -80,7 +78,7 @@ export class ServiceWatch {
   }
 
   onDecision({ shortfalls, workMs }: ServiceOutlook, nowMs: MonotonicMs): void {
-    this.#read = null;
+    this.reading.forget();
     // No further decision may follow a planned promotion, so the start's time ends here
     const unplanned = shortfalls.filter(({ awaits }) => awaits?.isPlanned !== true);
     this.#extraMs = new Map(
@@ -138,10 +136,11 @@ export class ServiceWatch {
           lastedMs >= wait.workMs + WORK_MARGIN_MS ||
           (alarmed.has(resource) && open.has(conditionKey(shortfallFinding(one, paused))));
         const mayBeOld = state !== "idle" && (isDue || isListed);
-        const serves =
-          (mayBeOld && this.#serves(one, replica, time, READING_AGE_MS_MAX)) ||
-          ((isDue || state === "idle") && this.#serves(one, replica, time, 0));
-        if (serves) {
+        const recent = mayBeOld ? this.reading.recent(replica, time) : null;
+        const isServing =
+          (recent !== null && serves(one, recent)) ||
+          ((isDue || state === "idle") && serves(one, this.reading.current(replica, time)));
+        if (isServing) {
           wait.sinceMs = nowMs;
           if (state === "idle") this.#waits.delete(resource);
           continue;
@@ -149,14 +148,17 @@ export class ServiceWatch {
         if (isDue || !awaits.isPlanned) current.push(one);
         if (isDue) continue;
         early.add(one);
+        // Until the first reading ends, nothing shows that a service is down
+        if (mayBeOld && recent === null && !open.has(conditionKey(recoveringFinding(one))))
+          continue;
       }
       if (!isListed) continue;
-      const found = finding("recovering", { resource: resource! });
+      const found = recoveringFinding(one);
       const { sinceMs = Math.round(time.wallMs - lastedMs) } = open.get(conditionKey(found)) ?? {};
       recovering.push({ ...found, sinceMs });
     }
     [this.#momentary, this.#recovering] = [[], recovering];
-    if (this.#waits.size === 0) this.#read = null;
+    if (this.#waits.size === 0) this.reading.forget();
     return rootCauses(current).flatMap((one) =>
       early.has(one) ? [] : shortfallFinding(one, paused),
     );
@@ -183,16 +185,16 @@ export class ServiceWatch {
         wait.workedAtMs = nowMs;
     }
   }
+}
 
-  #serves({ awaits }: Shortfall, replica: Replica, time: Time, ageMsMax: number): boolean {
-    const { cib } = replica;
-    if (this.#read === null || (this.#read.cib !== cib && time.nowMs - this.#read.atMs >= ageMsMax))
-      this.#read = { cib, state: readState(this.#inputOf(replica), time.wallMs), atMs: time.nowMs };
-    const { state } = this.#read;
-    return awaits!.roles.every(({ id, isPromoted }) =>
-      servingInstances(state, id).some((one) => !isPromoted || isPrimary(one)),
-    );
-  }
+function serves({ awaits }: Shortfall, state: ClusterState): boolean {
+  return awaits!.roles.every(({ id, isPromoted }) =>
+    servingInstances(state, id).some((one) => !isPromoted || isPrimary(one)),
+  );
+}
+
+function recoveringFinding({ resource }: Shortfall): Finding {
+  return finding("recovering", { resource: resource! });
 }
 
 /** True for a clone that has just started, and whose agent has yet to set a promotion score. */

@@ -161,7 +161,9 @@ export class ProblemReporter {
     const { unready, shared, storeless, progress } = this.#sources;
     const { announced } = dc;
     const { wallMs } = time;
+    const wasRenewing = dc.services.reading.isRenewing;
     const services = dc.services.findings(replica, time, { progress, announced });
+    if (!wasRenewing) this.#continueReading(dc);
     const found = [
       ...ownProblems(replica),
       ...this.#own,
@@ -198,6 +200,16 @@ export class ProblemReporter {
       dc.announced = problems;
       this.#record(ANNOUNCED_PROBLEMS, problems);
       this.#dropEndedAcceptances(found, wallMs, isComplete);
+    });
+  }
+
+  /** Leaves a turn to the policy loop between two slices. */
+  #continueReading(dc: DcState): void {
+    const { reading } = dc.services;
+    if (!reading.isRenewing || this.#dc !== dc) return;
+    this.#context.timers.after(0, () => {
+      reading.advance();
+      this.#continueReading(dc);
     });
   }
 

@@ -1,5 +1,6 @@
 /** Reads the top-level resources of the configuration (see libs/scheduler/rules/1-state.md E1). */
 import type { XmlElement } from "@quorate/cib";
+import { type Steps, mapInSteps } from "@quorate/core";
 import type { Cluster } from "../model/cluster.ts";
 import { readBundle } from "./bundle.ts";
 import { readResource } from "./resources.ts";
@@ -8,13 +9,13 @@ import { readResource } from "./resources.ts";
  * Fills `cluster.resources` with the configured resources in document order, followed by the
  * implicit connection resources of guest nodes. Then sorts the list by priority.
  */
-export function readResources(
+export function* readResources(
   cluster: Cluster,
   section: XmlElement,
   connections: readonly XmlElement[],
-): void {
-  for (const element of [...section.children, ...connections]) {
-    if (element.name === "template") continue;
+): Steps<void> {
+  yield* mapInSteps([...section.children, ...connections], (element) => {
+    if (element.name === "template") return;
     const resource =
       element.name === "bundle"
         ? readBundle(cluster, element)
@@ -25,6 +26,6 @@ export function readResources(
         `Resource ${element.attributes["id"] ?? ""} (${element.name}) is incomplete ` +
           "or unsupported, and is ignored",
       );
-  }
+  });
   cluster.resources.sort((a, b) => b.settings.priority - a.settings.priority);
 }

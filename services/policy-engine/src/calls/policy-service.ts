@@ -64,9 +64,11 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
 
   return {
     status: rpcHandler(
-      ({ brief }, call: object) => ({
+      async ({ brief }, call: object) => ({
         status: clusterStatusToProto(
-          brief === true ? status.brief() : statusFor(status(), engine.replica.cib, callerOf(call)),
+          brief === true
+            ? status.brief()
+            : statusFor(await status(), engine.replica.cib, callerOf(call)),
         ),
       }),
       log,

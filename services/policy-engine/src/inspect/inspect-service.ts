@@ -29,7 +29,7 @@ export interface InspectServiceParts extends WhatIfParts {
   readonly queries: Pick<NodeQueries, "ask">;
   readonly checkReadiness: CheckReadiness;
   readonly checkCopies: () => Promise<readonly Copy[]>;
-  readonly status: () => ClusterStatus;
+  readonly status: () => Promise<ClusterStatus>;
 }
 
 const WATCH = { path: InspectServiceService.watchStatus.path, subject: {} };

@@ -17,10 +17,11 @@ const REPEAT_MS = 5_000;
 const REST_FACTOR = 9;
 
 interface Snapshot {
-  readonly status: ClusterStatus;
+  readonly status: Promise<ClusterStatus>;
   readonly key: string;
   readonly atMs: number;
-  readonly costMs: number;
+  /** Infinite while the status is being built. */
+  costMs: number;
 }
 
 /** `forCaller` masks the status, or throws if the caller may no longer read it. */
@@ -30,7 +31,10 @@ export type WatchStatus = (
 ) => Promise<void>;
 
 /** All clients share one status, so that many open consoles do not slow down the policy loop. */
-export function createStatusWatch(engine: Watched, read: () => ClusterStatus): WatchStatus {
+export function createStatusWatch(
+  engine: Watched,
+  read: () => Promise<ClusterStatus>,
+): WatchStatus {
   let shared: Snapshot | null = null;
   let clients = 0;
 
@@ -41,8 +45,10 @@ export function createStatusWatch(engine: Watched, read: () => ClusterStatus): W
       const isCurrent = key === shared.key && ageMs < REPEAT_MS - 2 * POLL_MS;
       if (isCurrent || (mayLag && ageMs < shared.costMs + restAfter(shared.costMs))) return shared;
     }
-    shared = { status: read(), key, atMs, costMs: performance.now() - atMs };
-    return shared;
+    const status = read().finally(() => (snapshot.costMs = performance.now() - atMs));
+    const snapshot: Snapshot = { status, key, atMs, costMs: Infinity };
+    shared = snapshot;
+    return snapshot;
   }
 
   return async (stream, forCaller) => {
@@ -54,9 +60,10 @@ export function createStatusWatch(engine: Watched, read: () => ClusterStatus): W
     try {
       while (mayContinue()) {
         const snapshot = latest({ mayLag: sent !== null });
+        const status = await snapshot.status;
         const startMs = performance.now();
-        if (snapshot !== sent)
-          stream.send({ status: clusterStatusToProto(forCaller(snapshot.status)) });
+        if (snapshot !== sent && mayContinue())
+          stream.send({ status: clusterStatusToProto(forCaller(status)) });
         sent = snapshot;
         const restMs = Math.max(POLL_MS, restAfter(clients * (performance.now() - startMs)));
         // A slow reader skips states instead of collecting a backlog

@@ -18,7 +18,10 @@ import { writeMetrics } from "./write-metrics.ts";
 export interface NodeMetrics {
   /** Wrappers for the engine and the store that measure commit latency. */
   readonly measured: Measured;
-  open(status: () => ClusterStatus, readiness: () => Readiness | null): Promise<MetricsListener>;
+  open(
+    status: () => Promise<ClusterStatus>,
+    readiness: () => Readiness | null,
+  ): Promise<MetricsListener>;
 }
 
 export interface NodeMetricsOptions extends Pick<CommitTimesOptions, "save"> {
@@ -65,7 +68,7 @@ export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {
           const families = [
             ...clusterMetrics(engine, {
               version,
-              status: status(),
+              status: await status(),
               wallMs: clock.wallMs(),
               resourceCounts: countResources(engine.replica.outbox),
             }),

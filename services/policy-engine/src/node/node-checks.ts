@@ -5,7 +5,7 @@
  */
 import { createHash } from "node:crypto";
 import { type Cib, type XmlElement, child, epochText, secretValues } from "@quorate/cib";
-import type { NodeName, ResourceId } from "@quorate/core";
+import { type NodeName, type ResourceId, type Steps, mapInSteps } from "@quorate/core";
 import { fenceDevices, gatewaysFor, isFencingEnabled } from "@quorate/fencing-gateway";
 import type { NodeCheckOptions, StartNeed } from "@quorate/machine";
 import { activeResources } from "@quorate/policy-engine";
@@ -22,9 +22,9 @@ import {
   prerequisitesIn,
 } from "@quorate/health";
 import type { Clock } from "@quorate/runtime";
-import { eachStartCall } from "@quorate/scheduler";
+import { startCallsInSteps } from "@quorate/scheduler";
 import { sharedRun } from "../analysis/shared-run.ts";
-import { mapInSlices } from "./map-in-slices.ts";
+import { runInSlices } from "./run-in-slices.ts";
 
 export interface NodeChecks {
   /** Unless `isFresh`, checks only what the configuration or a move has added since last time. */
@@ -76,7 +76,7 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
   async function update(isFresh: boolean): Promise<Plan> {
     const cib = parts.cib();
     if (isFresh || plan?.configuration !== child(cib.root, "configuration"))
-      plan = await planOf(cib, parts);
+      plan = await runInSlices(planOf(cib, parts));
     const active = activeResources(parts.cib(), [node]);
     const starts = plan.starts.flatMap((start) => {
       if (!active.has(start.resource)) return start;
@@ -167,19 +167,19 @@ const NO_NEEDS: PreflightNeeds = {
 };
 const NO_QUESTIONS = { needs: NO_NEEDS, fenceDevices: [] };
 
-async function planOf(cib: Cib, { node, clock, isWitness }: NodeCheckParts): Promise<Plan> {
-  const all = preflightNeeds(cib, [], await mapInSlices(agentNeeds(cib), (need) => need));
+function* planOf(cib: Cib, { node, clock, isWitness }: NodeCheckParts): Steps<Plan> {
+  const all = preflightNeeds(cib, [], yield* mapInSteps(agentNeeds(cib), (need) => need));
   const needs = isWitness() ? { ...NO_NEEDS, fenceAgents: all.fenceAgents } : all;
   const devices = (isFencingEnabled(cib.root) ? fenceDevices(cib.root) : []).filter(
     (device) => gatewaysFor([device], [node]).length > 0,
   );
-  const eachCall = needs.agents.length === 0 ? [] : eachStartCall(cib, clock.wallMs(), node);
-  const calls = new Map(await mapInSlices(eachCall, (call) => call));
+  const calls =
+    needs.agents.length === 0 ? null : yield* startCallsInSteps(cib, clock.wallMs(), node);
   let prerequisitesOf: ReturnType<typeof prerequisitesIn> | undefined;
   let known: readonly string[] | undefined;
   const secrets = (): readonly string[] => (known ??= secretValues(cib.root));
-  const starts = await mapInSlices(needs.agents, (need) => {
-    const call = calls.get(need.resource);
+  const starts = yield* mapInSteps(needs.agents, (need) => {
+    const call = calls?.get(need.resource);
     if (call === undefined || !mayRunOn(need, node)) return [];
     const prerequisites = (): ReturnType<StartNeed["prerequisites"]> =>
       (prerequisitesOf ??= prerequisitesIn(cib, needs.agents))(need.resource);

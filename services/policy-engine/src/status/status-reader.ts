@@ -2,6 +2,7 @@
 import type { Clock, QuorateConfig } from "@quorate/runtime";
 import { detectionTimers } from "@quorate/runtime";
 import type { ClusterStatus } from "@quorate/wire";
+import { runInSlices } from "../node/run-in-slices.ts";
 import { type StatusSource, briefStatus, clusterStatus } from "./status-view.ts";
 
 export interface StatusReaderParts extends Pick<
@@ -13,7 +14,7 @@ export interface StatusReaderParts extends Pick<
 }
 
 export interface StatusReader {
-  (): ClusterStatus;
+  (): Promise<ClusterStatus>;
   /** A cheap status with only the DC and quorum, for clients that poll often. */
   readonly brief: () => ClusterStatus;
 }
@@ -28,8 +29,8 @@ export function createStatusReader({ config, clock, ...parts }: StatusReaderPart
     proofIntervalMs: config.fencing.rehearsalMinutes * 60_000,
   };
   const timers = detectionTimers(config);
-  const whole = (): ClusterStatus => ({
-    ...clusterStatus(source, { nowMs: clock.nowMs(), wallMs: clock.wallMs() }),
+  const whole = async (): Promise<ClusterStatus> => ({
+    ...(await runInSlices(clusterStatus(source, { nowMs: clock.nowMs(), wallMs: clock.wallMs() }))),
     timers,
   });
   return Object.assign(whole, { brief: () => briefStatus(source, clock.wallMs()) });

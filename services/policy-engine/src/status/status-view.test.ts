@@ -2,7 +2,7 @@
 import { parseCib } from "@quorate/cib";
 import { type Command, applyCommand } from "@quorate/replica";
 import { type DiskStall, Engine, type TwoNodeStatus } from "@quorate/policy-engine";
-import { FEATURE_LEVEL, type Problem } from "@quorate/core";
+import { runAtOnce, FEATURE_LEVEL, type Problem } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import { type MachineFacts, fromOlderProblem } from "@quorate/health";
 import type { PeerReport } from "@quorate/membership";
@@ -132,6 +132,7 @@ function statusWith({
       configHash: "h",
       electionTicks: 20,
       heartbeatTicks: 2,
+      tickMs: 50,
       campaignStaggerMs: 60,
       helloIntervalMs: 200,
       requestTimeoutMs: 1,
@@ -212,21 +213,23 @@ function statusWith({
     initialDeadTimeMs: 60_000,
     startedAtMs: 0,
   };
-  return clusterStatus(
-    {
-      engine,
-      ...about,
-      machine: () => ({
-        bus,
-        closedAddress,
-        configErrors,
-        disk: { path: "/data", freeBytes: null },
-      }),
-      problems: () => problems.map((one) => ({ ...fromOlderProblem(one), ...one })),
-      stalls: () => stalls,
-      proofIntervalMs: 0,
-    },
-    time,
+  return runAtOnce(
+    clusterStatus(
+      {
+        engine,
+        ...about,
+        machine: () => ({
+          bus,
+          closedAddress,
+          configErrors,
+          disk: { path: "/data", freeBytes: null },
+        }),
+        problems: () => problems.map((one) => ({ ...fromOlderProblem(one), ...one })),
+        stalls: () => stalls,
+        proofIntervalMs: 0,
+      },
+      time,
+    ),
   );
 }
 

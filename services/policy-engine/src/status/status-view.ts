@@ -15,7 +15,7 @@ import {
   hasFailedStart,
   withConfiguredNodes,
 } from "@quorate/replica";
-import { FEATURE_LEVEL, type NodeName } from "@quorate/core";
+import { FEATURE_LEVEL, type NodeName, type Steps, mapInSteps } from "@quorate/core";
 import type { MachineFacts, Recorded } from "@quorate/health";
 import type { MembershipReport } from "@quorate/membership";
 import {
@@ -23,7 +23,7 @@ import {
   type NodeState,
   type ResourceState,
   type ResourceTree,
-  readState,
+  readStateInSteps,
 } from "@quorate/scheduler";
 import {
   type ClusterStatus,
@@ -112,10 +112,14 @@ export function briefStatus(
   };
 }
 
-export function clusterStatus(
+/**
+ * The engine may advance between the steps, so all that must match the resources is read first.
+ * Only the nodes' links and this node's own conditions may be newer.
+ */
+export function* clusterStatus(
   source: StatusSource,
   time: { nowMs: number; wallMs: number },
-): ClusterStatus {
+): Steps<ClusterStatus> {
   const { engine, node, witnesses, initialDeadTimeMs, machine, stalls } = source;
   const { problems, proofIntervalMs, notes } = source;
   const { replica, report } = engine;
@@ -126,12 +130,10 @@ export function clusterStatus(
   const { cib } = outlook;
   // Where probes are turned off, none follows
   const probes = engine.isInTransition ? dueProbes(cib, replica) : [];
-  const state = readState(withConfiguredNodes(cib, admitted), time.wallMs);
   const brief = briefStatus(source, time.wallMs);
   const { haveQuorum } = brief;
   // Without quorum, the DC's list may be outdated
   const running = [...probes, ...(haveQuorum ? pendingOperations(replica) : [])];
-  const pending = pendingResources(state.resources, running);
   const migrationOf: ResourceContext["migrationOf"] = (resource) =>
     haveQuorum ? runningMigration(resource, replica) : undefined;
   const fences = replica.fences.toReversed().map(fenceRecord);
@@ -146,6 +148,31 @@ export function clusterStatus(
   // The time runs only with quorum
   const secondsLeft = (name: NodeName): number =>
     Math.round((engine.liveness.of(name)?.leftMs ?? initialDeadTimeMs) / 1000);
+  const { lastChange, view } = replica;
+  const recorded = problems();
+  const known: ClusterStatus = {
+    ...brief,
+    lastChange:
+      lastChange.atMs === 0
+        ? null
+        : { atMs: lastChange.atMs, by: lastChange.by === "" ? null : lastChange.by },
+    view: view.id === 0 ? null : { id: view.id, members: view.members.map((one) => one.node) },
+    fencingHistory: fences
+      .filter(({ outcome }) => outcome !== "pending")
+      .slice(0, FENCING_SHOWN_MAX),
+    pendingFencing: fences.filter(({ outcome }) => outcome === "pending"),
+    featureLevelKnown: FEATURE_LEVEL,
+    ...(engine.isInTransition ? { isInTransition: true } : {}),
+    pendingNodes: outlook.awaited.map((name) => ({ node: name, secondsLeft: secondsLeft(name) })),
+    ...(twoNodes === null ? {} : { twoNodes }),
+    ...(replicaLags.length > 0 ? { replicaLags } : {}),
+  };
+  const state = yield* readStateInSteps(withConfiguredNodes(cib, admitted), time.wallMs);
+  const pending = pendingResources(state.resources, running);
+  const byId = Map.groupBy(state.resources, ({ id }) => id);
+  const resources = yield* mapInSteps(state.tree, (tree) =>
+    resourceStatus(tree, { byId, outlook, pending, migrationOf }),
+  );
   const nodes = [...state.nodes]
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .map((item) =>
@@ -153,28 +180,11 @@ export function clusterStatus(
     )
     .map((status) => withWaiting(status, engine, time.nowMs));
   return {
-    ...brief,
-    lastChange:
-      replica.lastChange.atMs === 0
-        ? null
-        : {
-            atMs: replica.lastChange.atMs,
-            by: replica.lastChange.by === "" ? null : replica.lastChange.by,
-          },
-    view:
-      replica.view.id === 0
-        ? null
-        : { id: replica.view.id, members: replica.view.members.map((member) => member.node) },
+    ...known,
     nodes,
-    resources: state.tree.map((tree) =>
-      resourceStatus(tree, { state, outlook, pending, migrationOf }),
-    ),
+    resources,
     failedOperations: state.failedOperations,
     failCounts: state.failCounts,
-    fencingHistory: fences
-      .filter(({ outcome }) => outcome !== "pending")
-      .slice(0, FENCING_SHOWN_MAX),
-    pendingFencing: fences.filter(({ outcome }) => outcome === "pending"),
     ...healthOf({
       engine,
       node,
@@ -185,16 +195,11 @@ export function clusterStatus(
       state,
       machine: machine(),
       stalls: stalls(),
-      recorded: problems(),
+      recorded,
       notes: [...waitingNotes(engine, time.nowMs), ...(notes?.() ?? [])],
       checkIntervalMs: proofIntervalMs,
       wallMs: time.wallMs,
     }),
-    featureLevelKnown: FEATURE_LEVEL,
-    ...(engine.isInTransition ? { isInTransition: true } : {}),
-    pendingNodes: outlook.awaited.map((name) => ({ node: name, secondsLeft: secondsLeft(name) })),
-    ...(twoNodes === null ? {} : { twoNodes }),
-    ...(replicaLags.length > 0 ? { replicaLags } : {}),
   };
 }
 
@@ -250,12 +255,9 @@ function statusOptions({ cib }: Replica): ClusterStatus["options"] {
   };
 }
 
-interface Known {
+interface NodeContext {
   readonly state: ClusterState;
   readonly outlook: Outlook;
-}
-
-interface NodeContext extends Known {
   readonly replica: Replica;
   readonly report: MembershipReport | null;
   readonly witnesses: readonly NodeName[];
@@ -338,14 +340,15 @@ function stateWords(node: NodeState): string {
   return node.online ? "online" : "OFFLINE";
 }
 
-interface ResourceContext extends Known {
+interface ResourceContext {
+  readonly byId: ReadonlyMap<string, readonly ResourceState[]>;
+  readonly outlook: Outlook;
   readonly pending: ReadonlyMap<string, PendingStatus>;
   readonly migrationOf: (resource: ResourceStatus) => ResourceStatus["migration"];
 }
 
 function resourceStatus(tree: ResourceTree, known: ResourceContext): ResourceStatus {
-  const { state } = known;
-  const own = state.resources.find(({ id }) => id === tree.id);
+  const own = known.byId.get(tree.id)?.[0];
   // The state leaves out the stopped instances above `clone-max`
   const children = tree.children
     .map((inner) => resourceStatus(inner, known))

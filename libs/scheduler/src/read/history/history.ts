@@ -3,6 +3,7 @@
  * libs/scheduler/rules/1-state.md F1 to F5, F10).
  */
 import type { XmlElement } from "@quorate/cib";
+import { SLICE_ITEMS, type Steps } from "@quorate/core";
 import { requestAction } from "../../actions/find-or-create-action.ts";
 import type { Cluster } from "../../model/cluster.ts";
 import { markForFencing } from "../../model/cluster.ts";
@@ -52,7 +53,7 @@ export interface NodeHistory {
  * node's state is still undetermined after the last pass, its history is read only if fencing is
  * enabled, because resources may be active on that node.
  */
-export function readHistories(cluster: Cluster, status: XmlElement): NodeHistory[] {
+export function* readHistories(cluster: Cluster, status: XmlElement): Steps<NodeHistory[]> {
   const histories: NodeHistory[] = [];
   // With shutdown-lock, disable the fast path for stopped resources, because that path does not
   // read shutdown locks.
@@ -60,21 +61,24 @@ export function readHistories(cluster: Cluster, status: XmlElement): NodeHistory
   const fastPath = new AbsenceFastPath(cluster);
   const read = new Set<Node>();
   let open = status.children.filter((entry) => entry.name === "node_state");
-  const pass = (isDue: (node: Node) => boolean): boolean => {
-    const before = open.length;
-    open = open.filter((entry) => {
+  function* pass(isDue: (node: Node) => boolean): Steps<boolean> {
+    const entries = open;
+    open = [];
+    for (const entry of entries) {
       // If a connection resource was removed from the configuration, its remote node exists only
       // after the connection's history has been read.
       const node = nodeOfEntry(cluster, entry);
-      if (node === null || node.kind === "ping" || !isDue(node)) return true;
-      read.add(node);
-      histories.push(readNodeHistory(cluster, node, entry, { resourceList, fastPath }));
-      return false;
-    });
-    return open.length < before;
-  };
-  while (pass((node) => isReadable(cluster, node))) continue;
-  if (cluster.options.fencingEnabled) pass(() => true);
+      if (node === null || node.kind === "ping" || !isDue(node)) open.push(entry);
+      else {
+        read.add(node);
+        histories.push(readNodeHistory(cluster, node, entry, { resourceList, fastPath }));
+        if (cluster.allResources.length > SLICE_ITEMS) yield;
+      }
+    }
+    return open.length < entries.length;
+  }
+  while (yield* pass((node) => isReadable(cluster, node))) continue;
+  if (cluster.options.fencingEnabled) yield* pass(() => true);
   concludeRemotes(cluster, read);
   return histories;
 }

@@ -1,5 +1,6 @@
 /** Reads the CIB into the current cluster state. This is the first phase of every decision. */
 import type { Cib, XmlElement } from "@quorate/cib";
+import { type Steps, runAtOnce } from "@quorate/core";
 import { fenceAction } from "../../actions/fence-action.ts";
 import { ActionTable } from "../../model/action-table.ts";
 import type { Cluster } from "../../model/cluster.ts";
@@ -36,12 +37,20 @@ export function readCluster(
   nowMs: number,
   ignoresStickiness: boolean = false,
 ): KnownState {
+  return runAtOnce(readClusterInSteps(cib, nowMs, ignoresStickiness));
+}
+
+export function* readClusterInSteps(
+  cib: Cib,
+  nowMs: number,
+  ignoresStickiness: boolean = false,
+): Steps<KnownState> {
   const cluster = emptyCluster(cib, nowMs, ignoresStickiness);
   const configuration = child(cib.root, "configuration") ?? EMPTY;
   const resources = child(configuration, "resources") ?? EMPTY;
   const { remoteNodes, connections } = outlineOf(cluster.definitions, configuration);
   for (const name of remoteNodes) ensureRemoteNode(cluster, name);
-  readResources(cluster, resources, connections);
+  yield* readResources(cluster, resources, connections);
   linkRemoteNodes(cluster);
   for (const resource of cluster.allResources) evaluateParameterRules(cluster, resource);
   const status = child(cib.root, "status") ?? EMPTY;
@@ -50,7 +59,7 @@ export function readCluster(
   // determines the order in which later phases visit them.
   for (const node of cluster.nodes)
     if (node.fenceReason !== null) fenceAction(cluster, node, cluster.options.fencingAction);
-  const histories = readHistories(cluster, status);
+  const histories = yield* readHistories(cluster, status);
   for (const resource of cluster.allResources) {
     if (resource.runningOn.length === 0 && resource.historyName?.includes(":") === true)
       resource.historyName = null;
