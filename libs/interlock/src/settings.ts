@@ -62,7 +62,8 @@ export function mayIgnoreFailedGain(
     .slice(-1)
     .flatMap((one) => children(withTemplate(configuration, one), "operations"))
     .flatMap((one) => resolved(configuration, one).children)
-    .filter(({ attributes }) => attributes["name"]?.toLowerCase() === task);
+    .filter(({ attributes }) => attributes["name"]?.toLowerCase() === task)
+    .filter(({ attributes }) => !/[1-9]/.test(attributes["interval"] ?? ""));
   // A template's operation may be replaced, so only a single one certainly overrides the defaults
   const [first, ...others] = operations;
   const isOverridden = others.length === 0 && first?.attributes["on-fail"] !== undefined;
