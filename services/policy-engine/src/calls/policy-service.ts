@@ -63,16 +63,13 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
   const callerOf = (call: object): Caller => options.callerOf?.(call) ?? { kind: "local" };
 
   return {
-    status: rpcHandler(
-      async ({ brief }, call: object) => ({
-        status: clusterStatusToProto(
-          brief === true
-            ? status.brief()
-            : statusFor(await status(), engine.replica.cib, callerOf(call)),
-        ),
-      }),
-      log,
-    ),
+    status: rpcHandler(async ({ brief }, call: object) => {
+      // A later CIB may no longer mark an attribute of this status as secret
+      const { cib } = engine.replica;
+      const shown =
+        brief === true ? status.brief() : statusFor(await status(), cib, callerOf(call));
+      return { status: clusterStatusToProto(shown) };
+    }, log),
     why: rpcHandler(why, log),
     fenceNode: rpcHandler(fenceCall({ engine, requests, subscriptions, clock, log }), log),
     confirmFence: rpcHandler(async ({ node, by }: ConfirmFenceRequestProto) => {

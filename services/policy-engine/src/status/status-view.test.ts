@@ -113,6 +113,7 @@ function statusWith({
   stalls = [],
   properties = {},
   witnesses = [],
+  meanwhile,
 }: Given) {
   const pairs = Object.entries(properties).map(
     ([name, value]) => `<nvpair id="${name}" name="${name}" value="${value}"/>`,
@@ -213,24 +214,27 @@ function statusWith({
     initialDeadTimeMs: 60_000,
     startedAtMs: 0,
   };
-  return runAtOnce(
-    clusterStatus(
-      {
-        engine,
-        ...about,
-        machine: () => ({
-          bus,
-          closedAddress,
-          configErrors,
-          disk: { path: "/data", freeBytes: null },
-        }),
-        problems: () => problems.map((one) => ({ ...fromOlderProblem(one), ...one })),
-        stalls: () => stalls,
-        proofIntervalMs: 0,
-      },
-      time,
-    ),
+  const steps = clusterStatus(
+    {
+      engine,
+      ...about,
+      machine: () => ({
+        bus,
+        closedAddress,
+        configErrors,
+        disk: { path: "/data", freeBytes: null },
+      }),
+      problems: () => problems.map((one) => ({ ...fromOlderProblem(one), ...one })),
+      stalls: () => stalls,
+      proofIntervalMs: 0,
+    },
+    time,
   );
+  if (meanwhile !== undefined) {
+    expect(steps.next().done).toBe(false);
+    applyCommand(engine.replica, log.length + 1, meanwhile);
+  }
+  return runAtOnce(steps);
 }
 
 const states = (given: Given): string[] =>
@@ -243,6 +247,16 @@ test("shows the version of each reachable node", () => {
   expect([featureLevel, featureLevelKnown]).toEqual([1, FEATURE_LEVEL]);
   const lost = statusWith({ peers: [peer("b", { ...SILENT, version: "1.0.0" }), peer("c")] });
   expect(lost.nodes[1]).not.toHaveProperty("version");
+});
+
+test("a large status shows a node that is lost while it is being read", () => {
+  const devices = Array.from(
+    { length: 500 },
+    (_, at) => `<primitive id="r${at}" class="ocf" provider="test" type="Dummy"/>`,
+  ).join("");
+  const members = ["a", "b"].map((node) => ({ node, bootId: `${node}1` }));
+  const meanwhile = { kind: "view", atMs: 3, dc: "a", members, gone: [] };
+  expect(states({ devices, meanwhile })).toEqual(["a online", "b online", "c UNCLEAN (offline)"]);
 });
 
 test("reachable nodes are online", () =>

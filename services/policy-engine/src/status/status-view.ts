@@ -15,7 +15,14 @@ import {
   hasFailedStart,
   withConfiguredNodes,
 } from "@quorate/replica";
-import { FEATURE_LEVEL, type NodeName, type Steps, mapInSteps } from "@quorate/core";
+import {
+  FEATURE_LEVEL,
+  type NodeName,
+  type Steps,
+  type Time,
+  mapInSteps,
+  runAtOnce,
+} from "@quorate/core";
 import type { MachineFacts, Recorded } from "@quorate/health";
 import type { MembershipReport } from "@quorate/membership";
 import {
@@ -113,13 +120,22 @@ export function briefStatus(
 }
 
 /**
- * The engine may advance between the steps, so all that must match the resources is read first.
- * Only the nodes' links and this node's own conditions may be newer.
+ * The engine may advance between the steps. The status describes the time of the first one, apart
+ * from some conditions, and is read again in one piece if a node has changed meanwhile.
  */
-export function* clusterStatus(
-  source: StatusSource,
-  time: { nowMs: number; wallMs: number },
-): Steps<ClusterStatus> {
+export function* clusterStatus(source: StatusSource, time: Time): Steps<ClusterStatus> {
+  const before = membershipKey(source.engine);
+  const status = yield* readStatus(source, time);
+  return membershipKey(source.engine) === before ? status : runAtOnce(readStatus(source, time));
+}
+
+function membershipKey({ replica, suspects, raftStatus, connectedQuorum }: Engine): string {
+  const nodes = [...replica.nodes].map(([name, one]) => [name, one.bootId, one.condition]);
+  const silent = suspects.map(({ node }) => node);
+  return JSON.stringify([replica.view.id, nodes, silent, raftStatus.leader, connectedQuorum]);
+}
+
+function* readStatus(source: StatusSource, time: Time): Steps<ClusterStatus> {
   const { engine, node, witnesses, initialDeadTimeMs, machine, stalls } = source;
   const { problems, proofIntervalMs, notes } = source;
   const { replica, report } = engine;
