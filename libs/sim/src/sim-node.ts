@@ -278,6 +278,7 @@ export class SimNode implements Machine {
   swapDisk(disk: NodeDisk = new NodeDisk(this.#emptyStore())): NodeDisk {
     const before = this.#disk;
     this.#disk = disk;
+    this.#world.heard.exchanged(this);
     const records = [...disk.executor].map(([key, value]) => recordedAuthority({ key, value }));
     this.#world.checker.otherDisk(this.name, records.find((one) => one !== null) ?? null);
     return before;

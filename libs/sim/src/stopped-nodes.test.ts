@@ -332,6 +332,27 @@ describe("removal and replacement", () => {
     expect([change(site, "replace"), site.on("db").length]).toEqual(["done", 1]);
   });
 
+  describe("before a member is declared lost", () => {
+    test.each([
+      { name: "a new machine is admitted only after a fencing", disk: "empty", offs: ["n1"] },
+      { name: "its old image is admitted only after a fencing", disk: "image", offs: ["n1"] },
+      { name: "the same machine is admitted at once", disk: "same", offs: [] },
+      { name: "a cold start admits its image", disk: "image", offs: [], others: ["n2", "n3"] },
+    ])("$name", ({ disk, offs, others = [] }) => {
+      const site = started({ properties: { "pause-tolerance": "60s" } });
+      const [node, image] = [site.node("n1"), site.node("n1").disk.copy(true)];
+      site.lead(site.node("n2"));
+      site.attribute("n2", "note", "the image lacks this entry");
+      site.run(15_000);
+      const all = [node, ...others.map((name) => site.node(name))];
+      for (const one of all) one.powerOff();
+      if (disk !== "same") node.swapDisk(disk === "image" ? image : undefined);
+      for (const one of all) one.powerOn();
+      site.run(120_000);
+      expect([site.offs, site.on("db").length, conditionOf(site)]).toEqual([offs, 1, "member"]);
+    });
+  });
+
   test("a request to stop another machine with the name frees nothing", () => {
     const site = stop(started({ world: { foundingLevel: 8 } }), ofNode);
     halt(site);

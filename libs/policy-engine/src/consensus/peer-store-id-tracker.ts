@@ -7,7 +7,7 @@
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
-import type { Replica } from "@quorate/replica";
+import { type Replica, allHolders } from "@quorate/replica";
 import { leftRunning } from "../node-state/stopped-nodes.ts";
 
 /**
@@ -71,17 +71,22 @@ export class PeerStores {
 }
 
 /**
- * True if a boot that was declared lost, or that left resources running, may still be running: it
+ * True if a boot that was declared lost, or that holds resources, may still be running: it
  * is not confirmed off, and the node's heartbeats now carry a different boot id (`heard`).
  */
 export function mayStillRun(
-  { nodes, cib, ledger }: Pick<Replica, "cib" | "nodes" | "ledger">,
+  { nodes, cib, ledger, view }: Pick<Replica, "cib" | "nodes" | "ledger" | "view">,
   { node, bootId: heard }: { readonly node: NodeName; readonly bootId: BootId | null },
 ): boolean {
   const { condition = "pending", bootId = null } = nodes.get(node) ?? {};
   if (bootId === null || bootId === heard) return false;
   if (condition === "left") return leftRunning({ nodes, ledger }, node).length > 0;
-  const isOpen = condition === "lost" || condition === "fencing";
+  // A cold start takes a member out of the view. A cluster that is restored as a whole must start
+  const isOpen =
+    condition === "member"
+      ? view.members.some((one) => one.node === node) &&
+        allHolders(ledger).some((one) => one.node === node)
+      : condition === "lost" || condition === "fencing";
   // Without fencing, the resources of a lost node start elsewhere anyway
   return isOpen && isFencingEnabled(cib.root);
 }

@@ -40,7 +40,7 @@ export function withLeavingBoot(
  */
 export function withoutForeignBoot(
   command: Extract<Command, { kind: "attribute" }>,
-  replica: Pick<Replica, "cib" | "nodes" | "ledger">,
+  replica: Pick<Replica, "cib" | "nodes" | "ledger" | "view">,
   hasKnownStore: boolean,
 ): Command {
   const { bootId, ...rest } = command;

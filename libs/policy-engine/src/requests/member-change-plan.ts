@@ -31,7 +31,7 @@ export interface MemberChangeContext {
    */
   readonly isAnswering: boolean;
   /**
-   * True if the node was lost or left resources running, and may still be running: it is not
+   * True if the node was lost or holds resources, and may still be running: it is not
    * confirmed off, and no heartbeats arrive with the id of that boot.
    */
   readonly mayStillRun: boolean;

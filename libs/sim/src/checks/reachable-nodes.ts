@@ -45,6 +45,8 @@ export class ReachableNodes {
   /** The first membership process of each boot. Another one shows that the daemons restarted. */
   readonly #first = new Map<BootId, SessionId>();
   readonly #resumedAtMs = new Map<NodeName, number>();
+  /** The boots whose disk was exchanged afterwards. */
+  readonly #exchanged = new Set<BootId>();
   #faultyAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(world: Observed) {
@@ -70,6 +72,11 @@ export class ReachableNodes {
     if (pausedMs >= SUSPECTED_PAUSE_MS) this.#resumedAtMs.set(node, this.#world.queue.nowMs);
   }
 
+  /** Call when the disk of a machine that is off is exchanged. */
+  exchanged({ bootId }: Machine): void {
+    this.#exchanged.add(bootId);
+  }
+
   /** Call before each step of the node's policy-engine. */
   beforeStep(node: NodeName, inputs: readonly EngineInput[]): void {
     const reports = inputs.flatMap((one) => (one.kind === "membership" ? [one.report.peers] : []));
@@ -91,6 +98,9 @@ export class ReachableNodes {
       if (how !== "lost" || machine?.powered !== true) continue;
       // A fence intent is final, even if a device has falsely reported the node as off
       if (checker.hasFenceIntent(machine.bootId) || !this.#reaches(dc.name, machine)) continue;
+      // A boot on another disk may be another machine, so it says nothing about the member
+      const member = dc.engine.replica.nodes.get(node)?.bootId;
+      if (member !== machine.bootId && this.#exchanged.has(member ?? "")) continue;
       throw new Violation(
         `reachable node lost: ${dc.name} reaches ${node}, but declares it lost: ${reason}`,
       );

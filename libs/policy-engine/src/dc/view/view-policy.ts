@@ -111,6 +111,8 @@ function judge(input: ViewInput, subject: Subject): Verdict {
   const isInDoubt = bootId === null ? !isVouchedFor(input, peer) : hasRebooted(input, subject);
   if (entry !== undefined && !input.ownView && liveness.isColdStart && isInDoubt)
     return { kind: "awaited" };
+  if (isUsurped(input, peer))
+    return removal(node, "lost", "a machine with another store has its name");
   if (!liveness.isCondemned(node) || input.isUndecided?.(node) === true)
     return entry === undefined ? { kind: "awaited" } : { kind: "member", member: entry };
   const reportAgeMs = liveness.clock.nowMs - liveness.clock.reportedAtMs;
@@ -163,6 +165,12 @@ function isReady({ replica, storeOf, rules }: ViewInput, peer: PeerReport): bool
   if (ages.some((ageMs) => (ageMs ?? Infinity) > rules.admitProgressMs)) return false;
   if (mayStillRun(replica, peer) && storeOf(node) !== "known") return false;
   return state === "alive" && mutual && !majoritySuspects;
+}
+
+/** True if the heartbeats may come from another machine, while the first still runs resources. */
+function isUsurped({ replica, storeOf }: ViewInput, peer?: PeerReport): boolean {
+  if (peer?.state !== "alive" || !peer.mutual) return false;
+  return storeOf(peer.node) === "other" && mayStillRun(replica, peer);
 }
 
 function isExpected({ condition }: NodeRecord): boolean {
