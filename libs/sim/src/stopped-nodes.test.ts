@@ -353,6 +353,19 @@ describe("removal and replacement", () => {
     });
   });
 
+  test("a cluster that is restored as a whole fences nobody, even if a node is late", () => {
+    const site = started({ resources: clone("db"), constraints: "" });
+    const nodes = ["n1", "n2", "n3"].map((name) => site.node(name));
+    const images = nodes.map(({ disk }) => disk.copy(true));
+    for (const node of nodes) node.powerOff();
+    nodes.forEach((node, at) => node.swapDisk(images[at]));
+    for (const node of nodes.slice(0, 2)) node.powerOn();
+    site.run(70_000);
+    nodes[2].powerOn();
+    site.run(30_000);
+    expect([site.offs, site.on("db")]).toEqual([[], ["n1", "n2", "n3"]]);
+  });
+
   test("a request to stop another machine with the name frees nothing", () => {
     const site = stop(started({ world: { foundingLevel: 8 } }), ofNode);
     halt(site);

@@ -288,6 +288,12 @@ export class LocalStore {
     return this.#writeCounter.observe({ storeId, count: promises }, nowMs);
   }
 
+  /** True if the packet is delayed, or from a copy of a store that has yet to learn its age. */
+  hasOldWriteCount({ storeId, promises }: Packet): boolean {
+    if (storeId === undefined || promises === undefined) return false;
+    return promises < (this.#writeCounter.of(storeId)?.count ?? 0);
+  }
+
   /** Marks this store as stale if a peer has seen a higher write count than the store holds. */
   checkRememberedCount(remembered: StoreCount | undefined): void {
     const isOwn = remembered?.storeId === this.identity.storeId;

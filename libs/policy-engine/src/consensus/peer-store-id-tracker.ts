@@ -65,7 +65,9 @@ export class PeerStores {
     const sinceMs = this.#boots.get(node)?.sinceMs ?? nowMs;
     const last = (senderStore: SenderStore): MonotonicMs =>
       this.#seenAtMs[senderStore].get(node) ?? Number.NEGATIVE_INFINITY;
-    if (nowMs - last("other") < PRESENT_MS || last("copy") >= sinceMs - EARLY_MS) return "other";
+    if (last("copy") >= sinceMs - EARLY_MS) return "other";
+    // An earlier packet may be of the previous boot, whose store the cluster has since accepted
+    if (nowMs - last("other") < PRESENT_MS) return last("other") >= sinceMs ? "other" : null;
     return last("known") >= sinceMs ? "known" : null;
   }
 }

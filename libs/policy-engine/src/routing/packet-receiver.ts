@@ -43,7 +43,8 @@ export class PacketReceiver {
       const isOurs = packet.clusterId === store.clusterUuid && store.isFromMember(packet);
       if (!isOurs || !store.observeWriteCount(packet, nowMs)) return this.#answerNonMember(packet);
     }
-    if (senderStore === "known") stores.note(sender, senderStore, nowMs);
+    if (senderStore === "known" && !store.hasOldWriteCount(packet))
+      stores.note(sender, senderStore, nowMs);
     if (twoNode.peerFailover.ignoresPeer) return;
     switch (packet.kind) {
       case "hello":

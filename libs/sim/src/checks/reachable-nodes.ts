@@ -4,7 +4,7 @@
  * not justify declaring the node lost. The check uses the simulated world, the messages that reach
  * the DC, and the entries of the log, but neither the DC's state nor the reasons that it gives.
  */
-import type { Command } from "@quorate/replica";
+import type { Command, Replica } from "@quorate/replica";
 import type { BootId, NodeName, SessionId } from "@quorate/core";
 import type { PeerReport } from "@quorate/membership";
 import type { EngineInput } from "@quorate/policy-engine";
@@ -98,13 +98,19 @@ export class ReachableNodes {
       if (how !== "lost" || machine?.powered !== true) continue;
       // A fence intent is final, even if a device has falsely reported the node as off
       if (checker.hasFenceIntent(machine.bootId) || !this.#reaches(dc.name, machine)) continue;
-      // A boot on another disk may be another machine, so it says nothing about the member
-      const member = dc.engine.replica.nodes.get(node)?.bootId;
-      if (member !== machine.bootId && this.#exchanged.has(member ?? "")) continue;
+      if (this.#mayBeAnother(machine, dc.engine.replica)) continue;
       throw new Violation(
         `reachable node lost: ${dc.name} reaches ${node}, but declares it lost: ${reason}`,
       );
     }
+  }
+
+  /** A boot with another disk or store may be another machine, and says nothing of the member. */
+  #mayBeAnother({ name, bootId, disk }: Machine, { nodes, roster }: Replica): boolean {
+    const member = nodes.get(name)?.bootId ?? "";
+    const isUnlisted =
+      roster !== null && roster.members[name]?.storeId !== disk.log.identity.storeId;
+    return member !== bootId && (this.#exchanged.has(member) || isUnlisted);
   }
 
   #reaches(dc: NodeName, { name, bootId, session }: Machine): boolean {

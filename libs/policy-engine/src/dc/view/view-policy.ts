@@ -107,12 +107,15 @@ function judge(input: ViewInput, subject: Subject): Verdict {
   const byBoot = bootId === null ? null : judgeBoot(input, subject, bootId);
   if (byBoot !== null) return byBoot;
   if (entry === undefined && !isExpected(record)) return { kind: "out" };
+  if (isUsurped(input, peer)) {
+    // A cluster that was restored as a whole must start, so its second view admits the node
+    if (!input.ownView && !hasSurvivor(input)) return { kind: "awaited" };
+    return removal(node, "lost", "a machine with another store has its name");
+  }
   // A new DC leaves a member out of its first view if the whole cluster may have restarted
   const isInDoubt = bootId === null ? !isVouchedFor(input, peer) : hasRebooted(input, subject);
   if (entry !== undefined && !input.ownView && liveness.isColdStart && isInDoubt)
     return { kind: "awaited" };
-  if (isUsurped(input, peer))
-    return removal(node, "lost", "a machine with another store has its name");
   if (!liveness.isCondemned(node) || input.isUndecided?.(node) === true)
     return entry === undefined ? { kind: "awaited" } : { kind: "member", member: entry };
   const reportAgeMs = liveness.clock.nowMs - liveness.clock.reportedAtMs;
@@ -171,6 +174,14 @@ function isReady({ replica, storeOf, rules }: ViewInput, peer: PeerReport): bool
 function isUsurped({ replica, storeOf }: ViewInput, peer?: PeerReport): boolean {
   if (peer?.state !== "alive" || !peer.mutual) return false;
   return storeOf(peer.node) === "other" && mayStillRun(replica, peer);
+}
+
+/** True if a member of the committed view still runs in its recorded boot. */
+function hasSurvivor({ replica, report }: ViewInput): boolean {
+  const running = [report, ...report.peers.filter(({ state }) => state === "alive")];
+  return replica.view.members.some((member) =>
+    running.some(({ node, bootId }) => node === member.node && bootId === member.bootId),
+  );
 }
 
 function isExpected({ condition }: NodeRecord): boolean {
