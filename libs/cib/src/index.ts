@@ -221,6 +221,7 @@ export {
 } from "./cluster-stop.ts";
 export {
   PROVISIONAL_ATTRIBUTE,
+  RELOAD_ATTRIBUTE,
   RECHECK_ATTRIBUTE,
   UNVERIFIED_ATTRIBUTE,
 } from "./unverified-attribute.ts";

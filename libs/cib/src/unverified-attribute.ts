@@ -17,3 +17,6 @@ export const RECHECK_ATTRIBUTE = "quorate-recheck";
  * own history then says whether the resource may run there.
  */
 export const PROVISIONAL_ATTRIBUTE = "quorate-provisional";
+
+/** On the entry of a failed start or promotion: it records a reload, which gets no node fenced. */
+export const RELOAD_ATTRIBUTE = "quorate-reload";

@@ -5,6 +5,7 @@
  */
 import {
   PROVISIONAL_ATTRIBUTE,
+  RELOAD_ATTRIBUTE,
   type XmlElement,
   attribute,
   children,
@@ -86,7 +87,7 @@ export function recordResult(
   const { reload: _reload, ...plain } = result;
   const failed = isFailureAtLevel(result, featureLevel);
   if (featureLevel < RELOAD_LEVEL) return withEntry(base, plain, failed);
-  if (isReload(operation.task)) return withReload(base, result);
+  if (isReload(operation.task)) return withReload(base, result, featureLevel);
   if (featureLevel < UNVERIFIED_LEVEL) return withEntry(base, result, failed);
   if (failed && featureLevel >= FAILED_MIGRATION_LEVEL && isProbedAfterFailure(result))
     return withFailedDeparture(verifiedBy(base, result), result);
@@ -106,7 +107,7 @@ export function recordResult(
  * resource keeps its role. After a failed reload, the resource is therefore stopped whatever the
  * exit code. The executor ends the recurring operations before a reload.
  */
-function withReload(base: XmlElement, result: OperationResult): XmlElement {
+function withReload(base: XmlElement, result: OperationResult, featureLevel: number): XmlElement {
   const { operation } = result;
   const last = base.children.find((op) => attribute(op, "id") === `${operation.resource}_last_0`);
   // After a cleanup the role is unknown, and a probe has to find it out
@@ -118,11 +119,16 @@ function withReload(base: XmlElement, result: OperationResult): XmlElement {
     (op) => attribute(op, "interval") === "0" || isLastFailure(op),
   );
   const repeated = { ...operation, task: isPromoted ? "promote" : "start" };
-  return withEntry(
+  const recorded = withEntry(
     { ...base, children: oneOff },
     { ...result, operation: repeated },
     isFailure(result),
   );
+  if (!isFailure(result) || featureLevel < MANUAL_WORK_LEVEL) return recorded;
+  const marked = recorded.children.map((op) =>
+    oneOff.includes(op) ? op : withAttribute(op, RELOAD_ATTRIBUTE, "true"),
+  );
+  return { ...recorded, children: marked };
 }
 
 /**

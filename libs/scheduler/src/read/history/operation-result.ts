@@ -2,6 +2,7 @@
  * Interprets one history entry: remaps its exit code, then applies success or failure (see
  * libs/scheduler/rules/1-state.md F5).
  */
+import { RELOAD_ATTRIBUTE } from "@quorate/cib";
 import { AWAITED_ATTRIBUTE } from "@quorate/transition";
 import { ocfExitName } from "@quorate/ocf";
 import { requestAction } from "../../actions/find-or-create-action.ts";
@@ -224,10 +225,12 @@ function hasFailedSince({ lastFailure }: Replay, pending: HistoryEntry): boolean
  * not run the agent, the resource may still be running although the node is healthy. In that case
  * the result is `block` instead of `fence`, unless on-fail=fence is explicitly configured.
  * Likewise, an instance whose demote never ran is still promoted and is blocked, and a start that
- * never ran has left nothing to fence.
+ * never ran has left nothing to fence. A reload is followed by a restart, which may still succeed.
  */
-function reactionTo({ cluster, resource }: Replay, { task, intervalMs, rc }: HistoryEntry): OnFail {
+function reactionTo({ cluster, resource }: Replay, entry: HistoryEntry): OnFail {
+  const { task, intervalMs, rc, element } = entry;
   const onFail = onFailOf(cluster, resource, task, intervalMs);
+  if (onFail === "fence" && RELOAD_ATTRIBUTE in element.attributes) return "restart";
   if (task === "stop" && rc === RC.stopBlocked) return onFail === "ignore" ? onFail : "block";
   if (task === "monitor" && intervalMs === 0 && rc === RC.possiblyRunning) return "restart";
   if (rc !== RC.neverRun) return onFail;
