@@ -4,7 +4,7 @@
  * not justify declaring the node lost. The check uses the simulated world, the messages that reach
  * the DC, and the entries of the log, but neither the DC's state nor the reasons that it gives.
  */
-import type { Command, Replica } from "@quorate/replica";
+import type { Command } from "@quorate/replica";
 import type { BootId, NodeName, SessionId } from "@quorate/core";
 import type { PeerReport } from "@quorate/membership";
 import type { EngineInput } from "@quorate/policy-engine";
@@ -98,7 +98,7 @@ export class ReachableNodes {
       if (how !== "lost" || machine?.powered !== true) continue;
       // A fence intent is final, even if a device has falsely reported the node as off
       if (checker.hasFenceIntent(machine.bootId) || !this.#reaches(dc.name, machine)) continue;
-      if (this.#mayBeAnother(machine, dc.engine.replica)) continue;
+      if (this.#mayBeAnother(machine, dc)) continue;
       throw new Violation(
         `reachable node lost: ${dc.name} reaches ${node}, but declares it lost: ${reason}`,
       );
@@ -106,11 +106,11 @@ export class ReachableNodes {
   }
 
   /** A boot with another disk or store may be another machine, and says nothing of the member. */
-  #mayBeAnother({ name, bootId, disk }: Machine, { nodes, roster }: Replica): boolean {
-    const member = nodes.get(name)?.bootId ?? "";
-    const isUnlisted =
-      roster !== null && roster.members[name]?.storeId !== disk.log.identity.storeId;
-    return member !== bootId && (this.#exchanged.has(member) || isUnlisted);
+  #mayBeAnother({ name, bootId, disk }: Machine, dc: Machine): boolean {
+    const member = dc.engine?.replica.nodes.get(name)?.bootId ?? "";
+    const { roster, learners } = dc.disk.log.identity;
+    const isListed = (roster?.[name] ?? learners?.[name]) === disk.log.identity.storeId;
+    return member !== bootId && (this.#exchanged.has(member) || !isListed);
   }
 
   #reaches(dc: NodeName, { name, bootId, session }: Machine): boolean {
