@@ -1065,6 +1065,12 @@ export const OF_VIEW = {
     command: "quorate fence confirm {node}",
     legacy: "none",
   },
+  "node-fencing": {
+    summary: "{node} still runs, but is being fenced. Resources may stay down until that has ended",
+    remedy: "If it does not end, check the fence device: {command}",
+    command: "quorate fence history",
+    legacy: "none",
+  },
   "node-offline/unknown": { summary: "{node} cannot be reached from here", legacy: "none" },
   "two-node": {
     about: "the two nodes do not both vote, so there is no failover",

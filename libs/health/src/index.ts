@@ -36,7 +36,12 @@ export {
 export type { HealthReport } from "./report.ts";
 export { type BusState, type JetStreamFault, busFindings, keyFindings } from "./rules/bus.ts";
 export { configurationFindings } from "./rules/configuration.ts";
-export { fencingSetupFindings, overdueCheckFindings, targetFinding } from "./rules/fencing.ts";
+export {
+  fencingSetupFindings,
+  overdueCheckFindings,
+  pendingFencingFindings,
+  targetFinding,
+} from "./rules/fencing.ts";
 export type { FenceTarget } from "./rules/fencing.ts";
 export { type MachineFacts, machineFindings } from "./rules/machine.ts";
 export { type MemberFacts, memberFindings, quorumFindings } from "./rules/quorum.ts";

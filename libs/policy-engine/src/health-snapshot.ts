@@ -19,6 +19,7 @@ import {
   machineFindings,
   memberFindings,
   overdueCheckFindings,
+  pendingFencingFindings,
   quorumFindings,
   replicationFindings,
   storageFindings,
@@ -57,12 +58,14 @@ export interface StatusSnapshot extends NodeSnapshot, MemberFacts {
 export function healthOf(snapshot: StatusSnapshot): HealthReport {
   const { engine, node, state, wallMs } = snapshot;
   const { replica } = engine;
+  const online = snapshot.nodes.filter((one) => one.online).map(({ name }) => name);
   const found = [
     ...nodeFindings(snapshot),
     ...(isClusterStopped(replica)
       ? [finding("cluster-stop/stopped", {})]
       : runningFindings(snapshot)),
     ...memberFindings(snapshot),
+    ...pendingFencingFindings(replica, online),
     ...failCountFindings(state),
     ...unmonitoredFindings(unmonitoredServices(replica.cib, state)),
     ...snapshot.notes.map((advice) => finding("note", { advice })),

@@ -102,6 +102,17 @@ export function targetFinding(
   return finding("fencing/check", { node, age, error: check.detail });
 }
 
+/** The reason for a fencing may be cleaned up while a slow device still executes it. */
+export function* pendingFencingFindings(
+  { nodes, fences }: Pick<Replica, "nodes" | "fences">,
+  online: readonly NodeName[],
+): Iterable<Finding> {
+  const pending = fences.filter(({ outcome, action }) => outcome === "pending" && action !== "on");
+  for (const node of online)
+    if (pending.some(({ target, bootId }) => target === node && bootId === nodes.get(node)?.bootId))
+      yield finding("node-fencing", { node });
+}
+
 /** An `intervalMs` of 0 means that periodic checks are disabled. */
 export function* overdueCheckFindings(
   targets: readonly FenceTarget[],
