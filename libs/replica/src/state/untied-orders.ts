@@ -1,6 +1,6 @@
 /** Finds the orders between active primitives that a change of the configuration has removed. */
 import { type Cib, type XmlElement, configurationOf } from "@quorate/cib";
-import type { ResourceId } from "@quorate/core";
+import { MANUAL_WORK_LEVEL, type ResourceId } from "@quorate/core";
 import type { HolderLedger } from "./holder-ledger.ts";
 import { maintenanceSettings } from "./maintenance-settings.ts";
 import { keepsAllOrders } from "./order-changes.ts";
@@ -24,6 +24,7 @@ export interface UntiedOrder {
 /** The replica after the change. */
 export interface ChangedState {
   readonly cib: Cib;
+  readonly featureLevel: number;
   readonly ledger: HolderLedger;
   readonly notes: {
     readonly rechecks: Record<"primitives" | "nodes", ReadonlyMap<string, number>>;
@@ -94,8 +95,17 @@ export function untiedOrders(before: Cib, replica: ChangedState): readonly Untie
       const users = one.users.filter((id) => id !== provider && mayRun(id));
       return users.length === 0 ? [] : { provider, role, ...one, users };
     });
+    // A chain is weaker than a direct order: its middle need not stop with an instance of a clone
+    const [wereDirect, areDirect] = [old, now].map((links) =>
+      dependents(links, { provider, role }, (id) => id === provider),
+    );
+    const isUntied = (id: ResourceId, userRole: Role): boolean =>
+      !kept[userRole].has(id) ||
+      (replica.featureLevel >= MANUAL_WORK_LEVEL &&
+        wereDirect![userRole].has(id) &&
+        !areDirect![userRole].has(id));
     // The users that remain are listed too, so that the interlock can tell them from new ones
-    return orders.filter(({ users, userRole }) => users.some((id) => !kept[userRole].has(id)));
+    return orders.filter(({ users, userRole }) => users.some((id) => isUntied(id, userRole)));
   };
   return [...providers]
     .filter(isActive)
