@@ -74,11 +74,9 @@ export function drawHarmlessEpisode(
     isClone(top) || dice.percent(15)
       ? within(dice.oneOf([whole!, own!]), ofClone ?? [...remount, 500, `cleanup ${id}`])
       : within(dice.oneOf(ways), dice.oneOf([moveByHand, spoiledSpare])(dice, target));
-  // If they find a group partly stopped, the resources that are ordered after it must stop
+  // If they find it stopped, the resources that are ordered after it must stop
   const isSeenToMove =
-    !("agent" in top) &&
-    episode[0] === unmanaged![0] &&
-    episode.some((line) => String(line).startsWith("hand-move"));
+    episode[0] === unmanaged![0] && episode.some((line) => String(line).startsWith("hand-move"));
   const keepsOrders = !isClone(top) && !isSeenToMove;
   const constraints = site.constraints.filter(
     (xml) => !xml.includes(`'${id}'`) || (keepsOrders && xml.startsWith("<rsc_order")),
