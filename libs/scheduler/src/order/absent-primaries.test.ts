@@ -279,6 +279,24 @@ test.each([
   expect(operations(site).filter((one) => /^(start|stop)/.test(one))).toEqual(want);
 });
 
+test.each(["db", "db:promote"])(
+  "an unpaired %s keeps its role while its provider is down",
+  (history) => {
+    const site = sketch.sketchCib({
+      resources: [
+        sketch.clone("mounts", sketch.primitive("fs"), "target-role=Stopped"),
+        sketch.clone("dbs", sketch.primitive("db"), "interleave=true promotable=true clone-max=1"),
+      ],
+      constraints: [
+        `<rsc_order id="o" first="mounts" then="dbs" then-action="promote" symmetrical="false"/>`,
+      ],
+      nodes: { n1: history, n2: "" },
+      attributes: { n1: "master-db=10" },
+    });
+    expect(operations(site).filter((one) => /^(promote|demote|stop)/.test(one))).toEqual([]);
+  },
+);
+
 describe("an interleaved clone", () => {
   const disks = sketch.clone("disks", sketch.primitive("disk"));
   const dbs = (meta) => sketch.clone("dbs", sketch.primitive("db"), `interleave=true ${meta}`);

@@ -273,8 +273,8 @@ function applyInterleaved(
   for (const instance of partsOf(nextClone)) {
     const pair = findPair(change.cluster, firstClone, instance, leaving);
     if (pair === null) {
-      if (!leaving && effect.flag === ORDER.asymmetrical && next.task === "start")
-        awaitWholeClone(instance, effect, change);
+      if (!leaving && effect.flag === ORDER.asymmetrical)
+        awaitWholeClone(instance, next.task, effect, change);
       if (
         !leaving &&
         (effect.flag & (ORDER.runnableLeft | ORDER.impliesThen)) !== 0 &&
@@ -314,18 +314,19 @@ function isNeverPlaced({ runningOn }: Resource, { task, node, pseudo }: PlannedA
   return task === "start" && node === null && !pseudo && runningOn.length === 0;
 }
 
-/** Pacemaker lets an unpaired instance start at once, even if the other clone runs nowhere. */
-function awaitWholeClone(instance: Resource, effect: Effect, change: Change): void {
-  const start = findAction(instance, "start", null);
-  if (start === null) return;
+/** Pacemaker starts or promotes an unpaired instance even if the other clone runs nowhere. */
+function awaitWholeClone(instance: Resource, task: string, effect: Effect, change: Change): void {
+  const gain = task === "start" || task === "promote" ? findAction(instance, task, null) : null;
+  // A primary keeps its role
+  if (gain === null || (task === "promote" && gain.optional)) return;
   if (instance.runningOn.length > 0) {
     // Only the members that move, restart or are stopped have to wait
-    for (const member of instance.children) awaitWholeClone(member, effect, change);
-    if (instance.children.length > 0 || start.optional) return;
+    for (const member of instance.children) awaitWholeClone(member, task, effect, change);
+    if (instance.children.length > 0 || gain.optional) return;
   }
-  if (!attach(effect.first, start, ORDER.optional | ORDER.runnableLeft)) return;
+  if (!attach(effect.first, gain, ORDER.optional | ORDER.runnableLeft)) return;
   change.first = change.next = true;
-  change.visit(change.cluster, start);
+  change.visit(change.cluster, gain);
 }
 
 /** Packs the flags that propagation can change into one number, to detect changes. */
