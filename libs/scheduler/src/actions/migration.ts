@@ -46,7 +46,8 @@ export function continuePartialMigration(resource: Resource, current: Node | nul
  * (see libs/scheduler/rules/3-actions.md R2).
  */
 export function planDanglingStops(cluster: Cluster, resource: Resource): void {
-  for (const node of resource.danglingSources) {
+  // A node that has left cleanly, as in maintenance, would be fenced for a stop that it cannot run
+  for (const node of resource.danglingSources.filter(({ isStopped }) => !isStopped)) {
     const stop = requestAction(cluster, { resource, task: "stop", node, optional: false });
     stop.dangling = true;
     if (cluster.options.removeAfterStop) planCleanup(cluster, resource, node);
