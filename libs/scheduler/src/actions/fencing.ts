@@ -195,8 +195,10 @@ function planShutdown(cluster: Cluster, node: Node): PlannedAction {
   for (const stop of cluster.actions.all) {
     const { resource } = stop;
     if (resource === null || stop.node !== node || stop.task !== "stop") continue;
-    if (resource.maintenance || node.maintenance || (!mayChange(resource) && !resource.blocked))
-      continue;
+    // A managed guest that has migrated away gets its stop even on a node in maintenance
+    const isSpared =
+      resource.maintenance || (node.maintenance && !(stop.dangling && mayChange(resource)));
+    if (isSpared || (!mayChange(resource) && !resource.blocked)) continue;
     stop.optional = false;
     storeOrdering(cluster, stop, shutdown, ORDER.optional | ORDER.runnableLeft);
   }

@@ -67,9 +67,7 @@ function hasChangeToComplete(resource: Resource, node: Node, isRechecked: boolea
   const reasons = actions.filter(({ intervalMs }) => intervalMs === 0).map(({ reason }) => reason);
   if (!mayChange(resource) || reasons.includes(UNKNOWN_PARAMETERS)) return false;
   if (!isRechecked && reasons.includes(DEFINITION_CHANGE) && runningOn.includes(node)) return true;
-  // No stop follows on a source in maintenance
-  const sources = danglingSources.filter(({ maintenance }) => !maintenance);
-  return [migration?.source, migration?.target, ...sources].includes(node);
+  return [migration?.source, migration?.target, ...danglingSources].includes(node);
 }
 
 /**
