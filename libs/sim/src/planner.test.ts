@@ -271,6 +271,23 @@ describe("an interleaved clone whose partners prefer different nodes", () => {
   });
 });
 
+test.each(["true", "false"])(
+  "a primary stays if no other can follow a stopped clone, interleave=%s",
+  (interleave) => {
+    const oneWay = `<rsc_order id="o" first="fs-clone" then="db-clone" then-action="promote"
+    symmetrical="false"/>`;
+    const site = settled(clone("fs") + promotable("db", { interleave }), oneWay + LEADS_ON_N1);
+    site.meta("fs-clone", { "target-role": "Stopped" });
+    site.run(10_000);
+    const before = site.on("db", "promoted");
+    edit(site, (xml) => xml.replace(/(<rsc_location[^>]*node=")n1/, "$1n2"));
+    expect([before, site.on("db", "promoted")]).toEqual([["n1"], ["n1"]]);
+    site.meta("fs-clone", { "target-role": "Started" });
+    site.run(20_000);
+    expect(site.on("db", "promoted")).toEqual(["n2"]);
+  },
+);
+
 test("a ping rule that acts on itself is suspended, and named", () => {
   const ping = primitive("ping").replace("Simulated", "ping");
   const site = new ScriptedSite({

@@ -1,6 +1,7 @@
 /**
  * A primary keeps its role when an unmanaged resource, after which its promotion is ordered, goes
- * down. But the scheduler would still restart or move it, and could then promote no instance.
+ * down. So it does with any resource if the order is asymmetrical. But the scheduler would still
+ * restart or move it, and could then promote no instance.
  */
 import { type Dependency, dependenciesOf, ordersOf, primitivesNamed } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
@@ -21,18 +22,24 @@ export function pinsWithoutProvider(draft: Draft): readonly Restriction[] {
       const absent = providers.find(({ id }) => isLeftDown(id, dependency, draft));
       if (absent === undefined) return [];
       const constraint = dependency.order.constraint.attributes["id"];
-      const reason = `order ${constraint} needs ${absent.id}, which is unmanaged and down`;
+      const reason = `order ${constraint} needs ${absent.id}, which is down and stays so`;
       return primitivesNamed(configuration, dependency.users.names).flatMap(({ id }) =>
         restrictionsOf(id, { provider: absent.id, reason }, draft),
       );
     });
 }
 
-function isLeftDown(id: ResourceId, { providers }: Dependency, { decision }: Draft): boolean {
+function isLeftDown(
+  id: ResourceId,
+  { providers, ordersStops }: Dependency,
+  { decision }: Draft,
+): boolean {
   const copies = decision.state.resources.filter(({ configId }) => configId === id);
+  const staysDown =
+    !ordersStops && !gainsIn(decision.graph).some(({ resource }) => configuredId(resource) === id);
   return copies.every(
     ({ managed, runningOn, role }) =>
-      !managed &&
+      (!managed || staysDown) &&
       (runningOn.length === 0 || (providers.role === "promoted" && role !== "Promoted")),
   );
 }
