@@ -35,6 +35,26 @@ const failMigrations = (site: ScriptedSite, ...targets: string[]): void => {
 };
 const lastCall = (site: ScriptedSite) => site.calls.findLast(({ resource }) => resource === "vm")!;
 
+test("a guest does not migrate to a rebooted host before its storage has started again", () => {
+  const site = hosts({
+    resources: clone("fs") + guest("vm"),
+    constraints: order("fs-clone", "vm") + beside("vm", "fs-clone"),
+    properties: { "pause-tolerance": "60s" },
+  });
+  site.lead(site.node("n1"));
+  site.node("n2").powerOff();
+  site.run(1_000);
+  moveToN2(site);
+  site.run(1_000);
+  site.node("n2").powerOn();
+  site.node("n2").services.kill("executor");
+  site.run(2_000);
+  site.node("n2").services.start("executor");
+  site.run(20_000);
+  expect(site.changes(0)).toEqual(["start fs@n2", ...migration("n1", "n2")]);
+  expect(site.dc.engine.replica.outbox.map(({ type }) => type)).not.toContain("node.resumed");
+});
+
 describe("a migration that has begun", () => {
   test.each(migration("n1", "n2"))("is completed if the standby ends during %s", (step) => {
     const site = hosts();

@@ -47,6 +47,7 @@ export class SuspectEvents {
     const commands: Command[] = [];
     for (const [node, sinceMs] of this.#reported) {
       if (suspects.some((suspect) => suspect.node === node)) continue;
+      if (this.#isUnheard(node, report)) continue;
       this.#reported.delete(node);
       if (this.#hasResumed(node, report))
         commands.push(this.#resumed(node, time.nowMs - sinceMs, time));
@@ -70,6 +71,12 @@ export class SuspectEvents {
       ...ownAlarm("node.pause-expected", { durationMs: String(durationMs) }),
       message: `${node} may pause during the next ${secondsText(durationMs)} without being fenced`,
     };
+  }
+
+  /** The others may hear a member first. Only its own heartbeat shows whether it has rebooted. */
+  #isUnheard(node: NodeName, { peers }: MembershipReport): boolean {
+    const isMember = this.#options.replica.nodes.get(node)?.condition === "member";
+    return isMember && peers.find((one) => one.node === node)?.state === "suspected";
   }
 
   #hasResumed(node: NodeName, { peers }: MembershipReport): boolean {

@@ -56,10 +56,15 @@ export class SuspectMembers {
       .filter((one) => one.isUnresponsive || (one.isWaitingForDisk && unclaimed.includes(one.node)))
       // The view that removes a node is the better reason for the scheduler to run
       .filter(({ node }) => this.unresponsive.has(node) || !liveness.isCondemned(node));
-    return this.unresponsive.update(
-      nodes.map(({ node }) => node),
-      unclaimed,
-    );
+    // A suspicion also ends if the node has rebooted. Its history is outdated until it is admitted
+    const unconfirmed = replica.view.members.filter(({ node, bootId }) => {
+      const peer = report.peers.find((one) => one.node === node);
+      return (
+        this.unresponsive.has(node) && (peer?.state === "suspected" || peer?.bootId !== bootId)
+      );
+    });
+    const names = new Set([...nodes, ...unconfirmed].map(({ node }) => node));
+    return this.unresponsive.update([...names].toSorted(), unclaimed);
   }
 
   checkPower(authority: Authority, devicesInUse: ReadonlySet<string>, time: Time): void {
