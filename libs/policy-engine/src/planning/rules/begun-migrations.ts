@@ -3,7 +3,7 @@
  * guest on both nodes. Source: docs/reference/live-migration.md.
  */
 import { INTERIM_META, type Interim, changesState, isProbe } from "@quorate/executor";
-import { usesOf } from "@quorate/interlock";
+import { formerUses, usesOf } from "@quorate/interlock";
 import { lastOperationOf, resourceHistory } from "@quorate/replica";
 import {
   type Node,
@@ -140,7 +140,10 @@ function usersOn(
   node: Node,
   { configuration, decision }: Draft,
 ): readonly Resource[] {
-  const users = usesOf(configuration, guest.configId).flatMap((use) => use.users);
+  const former = (formerUses(configuration).get(guest.configId) ?? []).filter(
+    (one) => one.isBinding,
+  );
+  const users = [...usesOf(configuration, guest.configId), ...former].flatMap((use) => use.users);
   return workingStateOf(decision).allResources.filter(
     ({ configId, runningOn, danglingSources }) =>
       users.includes(configId) && [...runningOn, ...danglingSources].includes(node),
