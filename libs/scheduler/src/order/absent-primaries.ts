@@ -287,7 +287,10 @@ function unpairedPromotions(cluster: Cluster, clone: Resource): readonly AbsentP
           leavesOf(one)[0]?.assigned === node &&
           (promotionScore(cluster, clone, one, node) ?? -1) >= 0,
       );
-    if (!nodes.every(isOffered)) return [];
+    // Without an instance beside that primary, any other one may get the promotion
+    const placed = clone.children.flatMap((one) => leavesOf(one)[0]?.assigned ?? []);
+    const heirs = nodes.some((node) => placed.includes(node)) ? nodes : placed;
+    if (!heirs.every(isOffered)) return [];
     return [
       {
         correction: "ban-promotion",
