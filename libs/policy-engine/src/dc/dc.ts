@@ -520,7 +520,7 @@ export class Dc {
       this.#emit({ kind: "executorRequest", ...request });
     if (this.#transitions.running || !schedulerTrigger.isDue(time) || !this.#mayDecide(leading))
       return;
-    if (clusterStop.isGathering(report, time.nowMs)) return;
+    if (clusterStop.isGathering(report, this.#stores, time.nowMs)) return;
     const transition = this.#transitions.nextTransition;
     const older = [...this.#replica.nodes.keys()].filter(
       (node) => !this.#isUpgraded(node, MANUAL_WORK_LEVEL),

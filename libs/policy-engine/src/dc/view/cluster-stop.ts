@@ -15,6 +15,7 @@ import { CLUSTER_STOP_LEVEL, type MonotonicMs, type Time } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { type Replica, hasFenceIntent, votersOf } from "@quorate/replica";
 import { readState } from "@quorate/scheduler";
+import { type PeerStores, mayStillRun } from "../../consensus/peer-store-id-tracker.ts";
 import type { DcEffect } from "../../io/effects.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import { isKeptOut } from "../../node-state/leave-request.ts";
@@ -112,9 +113,11 @@ export class ClusterStop {
    * True while a cluster that starts has yet to admit a reachable node. The resources would
    * otherwise all start on the first one.
    */
-  isGathering({ peers }: MembershipReport, nowMs: MonotonicMs): boolean {
+  isGathering({ peers }: MembershipReport, stores: PeerStores, nowMs: MonotonicMs): boolean {
     if (nowMs >= this.#gathersUntilMs) return false;
-    if (peers.some((peer) => this.#isReturning(peer))) return true;
+    const mayBeAnother = (peer: PeerReport): boolean =>
+      stores.of(peer.node, nowMs) === "other" && mayStillRun(this.#options.replica, peer);
+    if (peers.some((peer) => this.#isReturning(peer) && !mayBeAnother(peer))) return true;
     this.#gathersUntilMs = nowMs;
     return false;
   }
