@@ -643,7 +643,8 @@ class Core implements ExecutorCore {
     const result = this.#resultOf(run, outcome, time);
     if (run.repeat) return this.#repeated(run, result, time);
     this.#store(run, result);
-    if (isRecheck(run.operation)) this.#cancelOutdatedMonitors(result, time);
+    const isAbsent = isProbe(run.operation) && result.rc === OCF_EXIT.notRunning;
+    if (isAbsent || isRecheck(run.operation)) this.#cancelOutdatedMonitors(result, time);
     const forgone = this.#permits.forgoneStop(result);
     if (forgone !== null) this.#reports.add(forgone);
     if (!this.#permits.withholds(result)) this.#reports.add(result);
@@ -654,7 +655,8 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * The monitors of an unmanaged resource keep running, and would report work by hand as a failure.
+   * Monitors keep running for an unmanaged resource, and through a cleanup. They would report what
+   * the probe has already found as a new failure, perhaps after a start elsewhere.
    */
   #cancelOutdatedMonitors({ operation: probe, status, rc }: OperationResult, time: Time): void {
     if (status !== "done" || !isDefinite(rc)) return;

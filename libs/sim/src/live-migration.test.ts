@@ -55,6 +55,19 @@ test("a guest does not migrate to a rebooted host before its storage has started
   expect(site.dc.engine.replica.outbox.map(({ type }) => type)).not.toContain("node.resumed");
 });
 
+test("a guest that starts elsewhere after a crash and a cleanup is not restarted", () => {
+  const site = hosts();
+  site.takesMs = ({ task }) => (task === "start" ? 12_000 : 50);
+  site.exitCode = ({ task, node }) => (task === "migrate_to" && node === "n1" ? 1 : null);
+  moveToN2(site);
+  site.run(5_000);
+  site.node("n1").agents.lose("vm");
+  const crashedMs = site.now;
+  site.cleanup("vm");
+  site.run(40_000);
+  expect(site.changes(crashedMs)).toEqual(["start vm@n2"]);
+});
+
 describe("a migration that has begun", () => {
   test.each(migration("n1", "n2"))("is completed if the standby ends during %s", (step) => {
     const site = hosts();
