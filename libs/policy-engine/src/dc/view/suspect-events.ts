@@ -75,8 +75,9 @@ export class SuspectEvents {
 
   /** The others may hear a member first. Only its own heartbeat shows whether it has rebooted. */
   #isUnheard(node: NodeName, { peers }: MembershipReport): boolean {
-    const isMember = this.#options.replica.nodes.get(node)?.condition === "member";
-    return isMember && peers.find((one) => one.node === node)?.state === "suspected";
+    const { replica, liveness } = this.#options;
+    if (replica.nodes.get(node)?.condition !== "member" || liveness.of(node) === null) return false;
+    return peers.find((one) => one.node === node)?.state === "suspected";
   }
 
   #hasResumed(node: NodeName, { peers }: MembershipReport): boolean {

@@ -58,6 +58,8 @@ export class SuspectMembers {
       .filter(({ node }) => this.unresponsive.has(node) || !liveness.isCondemned(node));
     // A suspicion also ends if the node has rebooted. Its history is outdated until it is admitted
     const unconfirmed = replica.view.members.filter(({ node, bootId }) => {
+      // A round trip with its executor also shows that the boot is the same
+      if (liveness.of(node) === null && !unclaimed.includes(node)) return false;
       const peer = report.peers.find((one) => one.node === node);
       return (
         this.unresponsive.has(node) && (peer?.state === "suspected" || peer?.bootId !== bootId)
