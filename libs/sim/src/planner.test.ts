@@ -6,6 +6,7 @@ import { conditionsOn } from "./checks/conditions.ts";
 import {
   beside,
   clone,
+  group,
   order,
   pairs,
   prefer,
@@ -287,6 +288,23 @@ test.each(["true", "false"])(
     expect(site.on("db", "promoted")).toEqual(["n2"]);
   },
 );
+
+test("nothing starts beside one part of an unmanaged group that was split by hand", () => {
+  const site = settled(
+    group("g", "disk", "app") + primitive("web", { "target-role": "Stopped" }),
+    prefer("g", "n1", 100) + beside("web", "g"),
+  );
+  site.meta("g", { maintenance: true });
+  site.run(2_000);
+  site.node("n1").agents.lose("app");
+  site.node("n2").agents.active.add("app");
+  site.cleanup("app");
+  site.run(5_000);
+  site.meta("web", { "target-role": "Started" });
+  site.run(20_000);
+  expect([site.on("disk"), site.on("app"), site.on("web")]).toEqual([["n1"], ["n2"], []]);
+  expect(faults(site)).toContain("runs unmanaged on another node");
+});
 
 test("a ping rule that acts on itself is suspended, and named", () => {
   const ping = primitive("ping").replace("Simulated", "ping");

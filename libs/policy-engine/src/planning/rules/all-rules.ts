@@ -28,6 +28,7 @@ import type { FactRule, GraphRule, PlacementRule } from "./rule.ts";
 import { gatherPartners } from "./scattered-partners.ts";
 import { limitLastMigrations, stopsBeforeDeadline } from "./shutdown-deadline.ts";
 import { pinsOfStranded } from "./spared-services.ts";
+import { bansBesideSplitGroups } from "./split-groups.ts";
 import {
   bansBesideUnconfirmed,
   bansBesideUnseen,
@@ -54,6 +55,7 @@ export const PLACEMENT_RULES: readonly PlacementRule[] = [
   pinsOfSurvivors,
   bansBesideUnseen,
   bansBesideFailed,
+  bansBesideSplitGroups,
   pinsWithoutProvider,
   pinsUntilFollowed,
   avoidFailedTargets,
