@@ -2,7 +2,15 @@
  * Work by hand can leave the members of an unmanaged group on different nodes. The scheduler gives
  * a group one place, and would start a colocated resource beside only some of its members.
  */
-import { INFINITY_SCORE, colocationsOf, primitivesNamed } from "@quorate/cib";
+import {
+  type Colocation,
+  INFINITY_SCORE,
+  type XmlElement,
+  child,
+  colocationsOf,
+  primitivesNamed,
+} from "@quorate/cib";
+import { earlierMembers } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
 import { gainsIn } from "../../io/action-to-operation.ts";
 import type { Draft, Restriction } from "./rule.ts";
@@ -18,20 +26,38 @@ export function bansBesideSplitGroups({ configuration, decision }: Draft): reado
     gainsIn(decision.graph).filter(({ role }) => role === "started"),
     ({ resource }) => configuredId(resource),
   );
-  return colocationsOf(configuration).flatMap(({ constraint, score, dependents, primaries }) => {
-    const { id: name, "node-attribute": attribute = "#uname" } = constraint.attributes;
-    if (score < INFINITY_SCORE || attribute !== "#uname" || dependents.role !== "started")
-      return [];
+  const binding = colocationsOf(configuration).filter(isBinding);
+  return binding.flatMap(({ constraint, dependents, primaries }) => {
     const members = primitivesNamed(configuration, primaries.names).filter(
-      ({ top }) => top.name === "group",
+      ({ top }) => top.name === "group" && isCollocated(top, configuration),
     );
     return primitivesNamed(configuration, dependents.names)
       .flatMap(({ id }) => starts.get(id) ?? [])
       .flatMap(({ resource, node }): Restriction | [] => {
-        const absent = members.find(({ id }) => unmanaged.get(id)?.includes(node) === false);
+        const here = members.filter(({ id }) => unmanaged.get(id)?.includes(node) === true);
+        const absent = members.find(
+          ({ id, top }) =>
+            unmanaged.get(id)?.includes(node) === false && here.some((one) => one.top === top),
+        );
         if (absent === undefined) return [];
+        const name = constraint.attributes["id"];
         const reason = `colocation ${name} needs ${absent.id}, which runs unmanaged on another node`;
         return { kind: "ban", resource, node, reason, isProvisional: true };
       });
   });
+}
+
+/** True if the dependents can always run only on the very node of the primaries. */
+function isBinding({ constraint, score, dependents, primaries }: Colocation): boolean {
+  return (
+    score >= INFINITY_SCORE &&
+    [dependents, primaries].every(({ role }) => role === "started") &&
+    (constraint.attributes["node-attribute"] ?? "#uname") === "#uname" &&
+    child(constraint, "lifetime") === null
+  );
+}
+
+function isCollocated({ children }: XmlElement, configuration: XmlElement): boolean {
+  const last = children.findLast(({ name }) => name === "primitive");
+  return earlierMembers(configuration, last?.attributes["id"] ?? "").length > 0;
 }
