@@ -2,6 +2,7 @@
  * Tracks which nodes are really healthy. Checks that a healthy node is never declared lost, and
  * that slow work elsewhere does not delay a fencing.
  */
+import { clusterValue } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { Machine } from "../machine.ts";
 import type { EventQueue } from "../world/event-queue.ts";
@@ -181,6 +182,9 @@ export class Health {
     if (isDisturbed || power.isFaulty || nodes.get(node)!.powered) return false;
     // SBD cannot fence a node that has never watched its mailboxes
     if (this.#world.sbd?.survival.isProtected(node) === false) return false;
+    // Maintenance mode postpones the fencing until something is managed again
+    const cibs = others.flatMap((name) => nodes.get(name)!.engine?.replica.cib ?? []);
+    if (cibs.some((cib) => clusterValue(cib, "maintenance-mode"))) return false;
     // A drill holds fencing, and may end with a quarantine. drill.test.ts has those deadlines
     const drills = others.flatMap((name) => nodes.get(name)!.engine?.replica.drills ?? []);
     if (drills.some(({ current }) => current !== null && current.phase !== "checking"))
