@@ -85,7 +85,8 @@ function pingCycleFindings(configuration: XmlElement): readonly Finding[] {
     const cause =
       constraint === null
         ? `${rule} for ${resource}, which sets the attribute that the rule reads`
-        : `${rule}: it would move a resource on which ${resource} depends, by constraint ${constraint}`;
+        : `${rule}: it would move a resource on which ${resource} depends, ` +
+          `by constraint ${constraint}`;
     return finding("ping-cycle", { resource, id: constraint ?? location, cause });
   });
 }

@@ -83,7 +83,7 @@ export function mayStillRun(
   const { condition = "pending", bootId = null } = nodes.get(node) ?? {};
   if (bootId === null || bootId === heard) return false;
   if (condition === "left") return leftRunning({ nodes, ledger }, node).length > 0;
-  // A cold start takes a member out of the view. A cluster that is restored as a whole must start
+  // A cold start takes members out of the view. They are exempt, so that a restored cluster starts
   const isOpen =
     condition === "member"
       ? view.members.some((one) => one.node === node) &&

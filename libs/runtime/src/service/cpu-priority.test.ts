@@ -39,7 +39,8 @@ test.runIf(process.getuid() === 0).each([
 ])("at niceness $nice, the main thread and a worker have $want", ({ nice, want }) => {
   const module = JSON.stringify(new URL("cpu-priority.ts", import.meta.url).href);
   const worker = `(await import(${module})).yieldToMainThread();
-    console.log((await import("node:os")).getPriority(process.pid), (await import("node:os")).getPriority());`;
+    const { getPriority } = await import("node:os");
+    console.log(getPriority(process.pid), getPriority());`;
   const main = `(await import("node:os")).setPriority(${nice});
     (await import(${module})).preferMainThread({ debug() {} });
     new (await import("node:worker_threads")).Worker(${JSON.stringify(worker)}, { eval: true });`;

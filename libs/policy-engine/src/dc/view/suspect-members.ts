@@ -57,7 +57,7 @@ export class SuspectMembers {
       // The view that removes a node is the better reason for the scheduler to run
       .filter(({ node }) => this.unresponsive.has(node) || !liveness.isCondemned(node));
     // A suspicion also ends if the node has rebooted. Its history is outdated until it is admitted
-    const unconfirmed = replica.view.members.filter(({ node, bootId }) => {
+    const possiblyRebooted = replica.view.members.filter(({ node, bootId }) => {
       // A round trip with its executor also shows that the boot is the same
       if (liveness.of(node) === null && !unclaimed.includes(node)) return false;
       const peer = report.peers.find((one) => one.node === node);
@@ -65,7 +65,7 @@ export class SuspectMembers {
         this.unresponsive.has(node) && (peer?.state === "suspected" || peer?.bootId !== bootId)
       );
     });
-    const names = new Set([...nodes, ...unconfirmed].map(({ node }) => node));
+    const names = new Set([...nodes, ...possiblyRebooted].map(({ node }) => node));
     return this.unresponsive.update([...names].toSorted(), unclaimed);
   }
 

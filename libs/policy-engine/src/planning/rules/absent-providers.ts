@@ -1,7 +1,7 @@
 /**
  * A primary keeps its role when an unmanaged resource, after which its promotion is ordered, goes
- * down. So it does with any resource if the order is asymmetrical. But the scheduler would still
- * restart or move it, and could then promote no instance.
+ * down. With an asymmetrical order, that also holds for a managed one. But the scheduler would
+ * still restart or move the primary, and could then promote no instance.
  */
 import { type Dependency, dependenciesOf, ordersOf, primitivesNamed } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";

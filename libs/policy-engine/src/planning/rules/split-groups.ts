@@ -40,8 +40,8 @@ export function bansBesideSplitGroups({ configuration, decision }: Draft): reado
             unmanaged.get(id)?.includes(node) === false && here.some((one) => one.top === top),
         );
         if (absent === undefined) return [];
-        const name = constraint.attributes["id"];
-        const reason = `colocation ${name} needs ${absent.id}, which runs unmanaged on another node`;
+        const tie = `colocation ${constraint.attributes["id"]}`;
+        const reason = `${tie} needs ${absent.id}, which runs unmanaged on another node`;
         return { kind: "ban", resource, node, reason, isProvisional: true };
       });
   });
