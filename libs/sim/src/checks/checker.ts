@@ -121,6 +121,8 @@ export class Checker {
   /** The last boot of each target that each observer has heard, with the same keys. */
   readonly #heardBoots = new Map<string, BootId | null>();
 
+  /** The resources that have ever got a start or a migration on a node, as `node resource`. */
+  readonly #started = new Set<string>();
   readonly #restarts = new RestartsInPlace();
   readonly #liedAbout: LiedAbout;
   /** True if an isolating device keeps the machine from its storage. */
@@ -420,7 +422,8 @@ export class Checker {
     if (this.mayStartEarly(resource) || (isOvertaken && meta["globally_unique"] === "false"))
       return;
     for (const node of activeOn(replica, resource)) {
-      if (hasOnlyRejectedProbes(replica, node, resource)) continue;
+      const wasStarted = this.#started.has(`${node} ${resource}`);
+      if (hasOnlyRejectedCalls(replica, { node, resource, wasStarted })) continue;
       const condition = replica.nodes.get(node)?.condition;
       if (node !== to && (condition === "lost" || condition === "fencing"))
         throw new Violation(
@@ -484,6 +487,8 @@ export class Checker {
         throw new Violation(`invariant 4: ${what} without quorum`);
     }
     this.#restarts.spawned(node, operation);
+    if (["start", "migrate_from"].includes(operation.task))
+      this.#started.add(`${node.name} ${operation.resource}`);
     if (!isOrdered && /:(alone|restart)-/.test(operation.transitionKey)) return;
     const claimed = this.#claimed.get(node.name) ?? NOBODY;
     if (compareAuthority(authority, claimed) !== 0)
@@ -576,11 +581,20 @@ export class Checker {
   }
 }
 
-/** The history counts such a resource as active, although it has never run on the node. */
-function hasOnlyRejectedProbes({ cib }: Replica, node: NodeName, resource: string): boolean {
-  return resourceHistory(cib, node, resource)!.children.every(
-    ({ attributes: { operation, interval, "rc-code": rc } }) =>
-      operation === "monitor" && interval === "0" && (rc === "2" || rc === "6"),
+/**
+ * The history counts such a resource as active, although it has never run on the node. Besides
+ * probes, a lying scheduler can send a monitor without its start, and a stop follows.
+ */
+function hasOnlyRejectedCalls(
+  { cib }: Replica,
+  { node, resource, wasStarted }: { node: NodeName; resource: string; wasStarted: boolean },
+): boolean {
+  const calls = resourceHistory(cib, node, resource)!.children.map((one) => one.attributes);
+  const wasMonitored = !wasStarted && calls.some(({ interval }) => interval !== "0");
+  return calls.every(({ operation, interval, "rc-code": rc = "" }) =>
+    wasMonitored
+      ? ["2", "5", "6", "7"].includes(rc)
+      : operation === "monitor" && interval === "0" && (rc === "2" || rc === "6"),
   );
 }
 

@@ -16,7 +16,7 @@ export class LyingScheduler {
   readonly #world: World;
   readonly #dice: Dice;
   /** The last honest start and promotion of each resource, from which the added ones are copied. */
-  readonly #models = new Map<string, Action>();
+  readonly #models = new Map<string, { action: Action; place: string | undefined }>();
 
   constructor(world: World) {
     this.#world = world;
@@ -26,7 +26,10 @@ export class LyingScheduler {
   corrupt(graph: Graph, members: readonly string[], rules: Rules): Graph {
     for (const action of graph.actions)
       if (action.kind === "rsc" && ["start", "promote"].includes(action.task))
-        this.#models.set(`${action.task} ${action.resource}`, action);
+        this.#models.set(`${action.task} ${action.resource}`, {
+          action,
+          place: placeOf(action, rules),
+        });
     const actions = this.#withoutSomeWaits(graph.actions);
     const added = this.#dice.percent(PERCENT.additions) ? this.#additions(members, rules) : [];
     for (const action of added) {
@@ -51,14 +54,19 @@ export class LyingScheduler {
     );
   }
 
-  #additions(members: readonly string[], { primitives }: Rules): readonly Action[] {
-    const models = [...this.#models.values()].filter(({ resource }) =>
-      primitives.has(primitiveOf(resource!)),
-    );
+  /** The interlock does not check parameters, so no lie names a place that is not configured. */
+  #additions(members: readonly string[], rules: Rules): readonly Action[] {
+    const models = [...this.#models.values()]
+      .filter(({ action, place }) => place !== undefined && place === placeOf(action, rules))
+      .map(({ action }) => action);
     if (models.length === 0 || members.length === 0) return [];
     return Array.from({ length: 1 + this.#dice.below(ADDITIONS_MAX) }, () => {
       const [model, node] = [this.#dice.oneOf(models), this.#dice.oneOf(members)];
       return { ...model, node, meta: { ...model.meta, on_node: node }, after: [] };
     });
   }
+}
+
+function placeOf({ resource }: Action, { primitives }: Rules): string | undefined {
+  return primitives.get(primitiveOf(resource!))?.place;
 }
