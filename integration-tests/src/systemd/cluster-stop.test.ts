@@ -61,7 +61,8 @@ describe.runIf(HAS_MACHINES).each([3, 2])("%i machines", { timeout: LIMIT_MS }, 
     const first = cluster.machine("node1");
     const onAll = (command: string) => Promise.all(all.map((one) => one.must(command, COMMAND_MS)));
     await first.must("quorate pcs cluster stop --all", COMMAND_MS);
-    await onAll("systemctl stop quorate.target");
+    // For the target alone, systemctl returns while the services are still ending
+    await onAll("systemctl stop quorate.target 'quorate-*'");
     expect((await first.run("quorate node start")).stderr).toContain(
       "systemctl start quorate.target",
     );
