@@ -50,6 +50,12 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ["elect 1 2 3 | grep -o 'unknown:the data of n1 was replaced' | wc -l", "3"],
     ["echo 1 >/run/cib/n2/db-accept-loss; promote 2; ! test -e /run/cib/n2/db-accept-loss"],
   ],
+  "a replica whose state was deleted after a rollback proves nothing": [
+    SITE,
+    ["cut_off 2; insert 1 1 10; each crash 1 3; rm /run/db/3/data/quorate-state; start 3"],
+    ["elect 2 3", "missing:n1 missing:n1"],
+    ["start 1; promote 1; rows 1", "10"],
+  ],
   "a promotion that ends right after its record still protects the earlier commits": [
     SITE,
     ["cut_off 2; insert 1 1 10; crash 1; monitor 2; ! LOSE_ANSWER=1 promote 3"],

@@ -130,6 +130,20 @@ describe.runIf(HAS_MACHINES)("the PostgreSQL agent", () => {
     expect(await must(`start ${3 - restored}; elect`)).toBe(`n${3 - restored}: a`);
   });
 
+  test.each([
+    { mark: "", want: /^n[23]:$/ },
+    { mark: ": >$data/quorate.identity", want: /n3 waits: missing:n1,n2/ },
+  ])("trusts a disk that was rolled back until it is marked: $mark", async ({ mark, want }) => {
+    await prepare();
+    // The rollback of a snapshot keeps the control file's inode and birth time
+    await must(`replicate; data=$(dir 7002); stop 2; cp -a $data $data.snapshot; start 2; connect 1 2
+      cut_off 3; write 1 a; crash 1 2
+      find $data -type f ! -name pg_control -delete; cp -aT $data.snapshot $data
+      ${mark}
+      start 2`);
+    expect(await must("elect")).toMatch(want);
+  });
+
   test("waits for a slow replay without a failed operation", async () => {
     await prepare();
     await must(`replicate; cut_off 3; sql 7002 'select pg_wal_replay_pause()'

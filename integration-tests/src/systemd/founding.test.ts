@@ -5,7 +5,12 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { joinCommand } from "./machines/init-and-join.ts";
 import { ADDRESS } from "./machines/node-config-files.ts";
-import { TEST_ADDRESS, plugIntoSecond } from "./machines/network.ts";
+import {
+  TEST_ADDRESS,
+  droppedPackets,
+  plugIntoSecond,
+  setLastingLosses,
+} from "./machines/network.ts";
 import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
 
 const MINUTES = 60_000;
@@ -15,6 +20,8 @@ const GAP_MS_MAX = 1_000;
  * A wait that is long enough for the cluster to declare a node lost, if it wrongly suspects one.
  */
 const LATE_MS = 8_000;
+/** Several times as long as a node may be silent. */
+const CUT_MS = 45_000;
 const FIRST = ["node1", "node2", "node3"];
 const ALL = [...FIRST, "node4"];
 /**
@@ -163,6 +170,24 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
       return links.filter(({ up }) => up).length;
     };
     await expect.poll(linksUp, { timeout: 10_000 }).toBe(ALL.length - 1);
+  });
+
+  test("with that network, a cut of the first gets no node fenced", async () => {
+    const { resources } = await cluster.status("node1");
+    const holder = resources.find(({ id }) => id === "web")!.nodes[0]!;
+    const losses = ALL.filter((name) => name !== holder).flatMap((name) =>
+      (["in", "out"] as const).map((direction) => ({
+        direction,
+        peer: cluster.machine(name).address,
+        percent: 100,
+      })),
+    );
+    await change("a cut of the first network", ALL, async () => {
+      await setLastingLosses(holder, losses);
+      await sleep(CUT_MS);
+      expect(droppedPackets(holder)).toBeGreaterThan(0);
+      await setLastingLosses(holder, []);
+    });
   });
 
   test("a machine is replaced by a new one with the same name", async () => {
