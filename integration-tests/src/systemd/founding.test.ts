@@ -21,7 +21,9 @@ const GAP_MS_MAX = 1_000;
  */
 const LATE_MS = 8_000;
 /** Several times as long as a node may be silent. */
-const CUT_MS = 45_000;
+const CUT_MS = 25_000;
+/** Longer than the dead time. */
+const STALL_MS = 3_000;
 const FIRST = ["node1", "node2", "node3"];
 const ALL = [...FIRST, "node4"];
 /**
@@ -172,23 +174,36 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
     await expect.poll(linksUp, { timeout: 10_000 }).toBe(ALL.length - 1);
   });
 
-  test("with that network, a cut of the first gets no node fenced", async () => {
-    const { resources } = await cluster.status("node1");
-    const holder = resources.find(({ id }) => id === "web")!.nodes[0]!;
-    const losses = ALL.filter((name) => name !== holder).flatMap((name) =>
-      (["in", "out"] as const).map((direction) => ({
-        direction,
-        peer: cluster.machine(name).address,
-        percent: 100,
-      })),
-    );
-    await change("a cut of the first network", ALL, async () => {
-      await setLastingLosses(holder, losses);
-      await sleep(CUT_MS);
-      expect(droppedPackets(holder)).toBeGreaterThan(0);
-      await setLastingLosses(holder, []);
-    });
-  });
+  test.each(["holder", "DC"])(
+    "with it, a cut of the %s's first network harms nothing",
+    async (who) => {
+      const { resources, dc } = await cluster.status("node1");
+      const victim = who === "DC" ? dc! : resources.find(({ id }) => id === "web")!.nodes[0]!;
+      const mark = cluster.events.mark();
+      const others = ALL.filter((name) => name !== victim);
+      const losses = others.flatMap((name) =>
+        (["in", "out"] as const).map((direction) => ({
+          direction,
+          peer: cluster.machine(name).address,
+          percent: 100,
+        })),
+      );
+      await change(`a cut of the ${who}'s first network`, ALL, async () => {
+        await setLastingLosses(victim, losses);
+        await sleep(CUT_MS);
+        expect(droppedPackets(victim)).toBeGreaterThan(0);
+        // A change needs Raft, and the probes need every executor
+        await runAsRoot(victim, "quorate resource cleanup server");
+        await cluster.settled(MINUTES, ALL);
+        // Only proxy heartbeats cover this
+        await runAsRoot(victim, "systemctl kill --signal=STOP quorate-membership");
+        await sleep(STALL_MS);
+        await runAsRoot(victim, "systemctl kill --signal=CONT quorate-membership");
+        await setLastingLosses(victim, []);
+      });
+      expect(cluster.events.find({ type: "node.suspect", after: mark })).toEqual([]);
+    },
+  );
 
   test("a machine is replaced by a new one with the same name", async () => {
     const node = await idleNode();

@@ -83,6 +83,8 @@ export interface Bus {
 export interface BusOptions extends LinkOptions {
   /** The server URLs in order of preference. The first URL is that of this node's own server. */
   readonly servers: readonly string[];
+  /** True if the URLs are those of one server on several networks, so that none is worth a wait. */
+  readonly isOneServer?: boolean;
   readonly log: Logger;
 }
 
@@ -155,7 +157,7 @@ class NatsBus implements Bus {
   /** Connections that were just replaced, but may still receive requests. */
   readonly #retiring = new Set<Link>();
   #connecting = false;
-  #hasBegun = false;
+  #waitsForHome: boolean;
   #moving = false;
   /** The new server may deliver its copy of a request long after the old connection is closed. */
   #keepSeenUntil = 0;
@@ -166,7 +168,8 @@ class NatsBus implements Bus {
   constructor(options: BusOptions) {
     this.#servers = options.servers;
     this.#log = options.log;
-    const { servers: _servers, log: _log, ...linkOptions } = options;
+    const { servers: _servers, log: _log, isOneServer = false, ...linkOptions } = options;
+    this.#waitsForHome = !isOneServer;
     this.#linkOptions = linkOptions;
   }
 
@@ -326,8 +329,8 @@ class NatsBus implements Bus {
    */
   async #beginAtHome(): Promise<Link | null> {
     const [home, ...others] = this.#servers;
-    if (this.#hasBegun || home === undefined || others.length === 0) return null;
-    this.#hasBegun = true;
+    if (!this.#waitsForHome || home === undefined || others.length === 0) return null;
+    this.#waitsForHome = false;
     const until = performance.now() + HOME_FIRST_MS;
     while (performance.now() < until && !this.#stop.signal.aborted) {
       const link = await openLink(home, 0, this.#linkOptions).catch(() => null);

@@ -18,6 +18,8 @@ export interface ServiceBusOptions {
   readonly log: Logger;
   /** See `LinkOptions`. */
   readonly noEcho?: boolean;
+  /** See `BusOptions`. */
+  readonly isOneServer?: boolean;
 }
 
 const ASKING: ServiceName = "policy-engine";
@@ -32,10 +34,11 @@ export async function connectServiceBus({
   config,
   log,
   noEcho = false,
+  isOneServer = false,
 }: ServiceBusOptions): Promise<Bus> {
   const { servers } = config.nats;
   const echo = noEcho ? { noEcho } : {};
-  const common = { servers, name: `${service}.${config.node}`, log, ...echo };
+  const common = { servers, name: `${service}.${config.node}`, log, isOneServer, ...echo };
   // A configured `nats.user` means that the administrator runs their own nats-server.
   if (config.secure && config.nats.user === "")
     return connectSecurely(common, service, config.paths);

@@ -1,12 +1,12 @@
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { QuorateConfig } from "@quorate/runtime";
 import { expect, test } from "vitest";
-import { createFallbackRoutes, serverOf, unroutedNodes } from "./fallback-routes.ts";
+import { createFallbackRoutes, serverUrlsOf, unroutedNodes } from "./fallback-routes.ts";
 
 function peer(node: string, state: PeerReport["state"], links: string): PeerReport {
   const reports = links.split(" ").map((text) => {
-    const [link = "", sign] = text.split("=");
-    return { link, up: sign === "up", silentMs: 5 };
+    const [link = "", sign, silentMs = "5"] = text.split("=");
+    return { link, up: sign === "up", silentMs: Number(silentMs) };
   });
   return { node, state, links: reports } as unknown as PeerReport;
 }
@@ -18,20 +18,46 @@ test("only a live node that is unreachable over the bus needs a fallback route",
     peer("c", "suspected", "udp:lan=down nats=down"),
     peer("d", "pending", "udp:lan=down nats=down"),
     peer("e", "alive", "udp:lan=up"),
+    // With a long dead time
+    peer("f", "alive", "udp:lan=up=900 udp:san=up nats=up=900"),
+    peer("g", "alive", "udp:lan=up=800 nats=up=900"),
   ];
-  expect(unroutedNodes({ peers } as unknown as MembershipReport)).toEqual(["b"]);
+  expect(unroutedNodes({ peers } as unknown as MembershipReport, 100)).toEqual(["b", "f"]);
 });
 
 test.each([
-  ["by address", "nats://10.0.0.2:4222", "nats://10.0.0.2:4222"],
-  ["by name", "tls://n2:4222", "tls://n2:4222"],
-  ["not at all", "nats://bus.example:4222", null],
+  ["by address", "nats://10.0.0.2:4222", ["nats://10.0.0.2:4222"]],
+  ["by name", "tls://n2:4222", ["tls://n2:4222"]],
+  ["not at all", "nats://bus.example:4222", []],
 ])("finds the nats-server of a node %s", (_, server, want) => {
   const config = {
     nodes: [{ name: "n2", address: "10.0.0.2" }],
     nats: { servers: ["nats://10.0.0.1:4222", server] },
+    membership: { links: [] },
   };
-  expect(serverOf(config as unknown as QuorateConfig, "n2")).toBe(want);
+  expect(serverUrlsOf(config as unknown as QuorateConfig, "n2")).toEqual(want);
+});
+
+test("a node's nats-server also has a URL on each other link that both nodes are on", () => {
+  const links = [
+    { n1: "10.0.0.1", n2: "10.0.0.2" },
+    { n1: "10.1.0.1", n2: "10.1.0.2" },
+    { n1: "fd00::1", n2: "fd00::2" },
+    { n1: "fe80::1%eth2", n2: "fe80::2%eth2" },
+    { n2: "10.2.0.2", n3: "10.2.0.3" },
+    { n1: "10.3.0.1", n3: "10.3.0.3" },
+  ];
+  const config = {
+    node: "n1",
+    nodes: [{ name: "n2", address: "10.0.0.2" }],
+    nats: { servers: ["tls://10.0.0.2:4333"] },
+    membership: { links: links.map((addresses) => ({ addresses })) },
+  };
+  expect(serverUrlsOf(config as unknown as QuorateConfig, "n2")).toEqual([
+    "tls://10.0.0.2:4333",
+    "tls://10.1.0.2:4333",
+    "tls://[fd00::2]:4333",
+  ]);
 });
 
 test("a route that is no longer needed is closed only after its requests are answered", async () => {
@@ -44,7 +70,11 @@ test("a route that is no longer needed is closed only after its requests are ans
   };
   const bus = {};
   const routes = createFallbackRoutes({
-    config: { nodes: [{ name: "b", address: "b" }], nats: { servers: ["nats://b:4222"] } },
+    config: {
+      nodes: [{ name: "b", address: "b" }],
+      nats: { servers: ["nats://b:4222"] },
+      membership: { links: [] },
+    },
     log: { warn() {} },
     clock: { nowMs: () => nowMs },
     bus,
@@ -65,4 +95,25 @@ test("a route that is no longer needed is closed only after its requests are ans
   await answered;
   await report("nats=up");
   expect(isClosed).toBe(true);
+});
+
+test("a broadcast also reaches the server of a node that has a fallback route", async () => {
+  const published = [];
+  const way = (name) => ({ publish: (subject) => published.push(`${name} ${subject}`) });
+  const routes = createFallbackRoutes({
+    config: {
+      nodes: [{ name: "b", address: "b" }],
+      nats: { servers: ["nats://b:4222"] },
+      membership: { links: [] },
+    },
+    log: { warn() {} },
+    clock: { nowMs: () => 0 },
+    bus: way("own"),
+    listen() {},
+    connectBus: async () => way("direct"),
+  } as never);
+  routes.onReport({ peers: [peer("b", "alive", "nats=down")] } as never);
+  await new Promise(setImmediate);
+  routes.broadcast("beat", new Uint8Array());
+  expect(published).toEqual(["own beat", "direct beat"]);
 });

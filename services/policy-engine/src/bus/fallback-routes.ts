@@ -5,9 +5,12 @@
  * no third server forwards messages between them. The two nodes still exchange heartbeats on
  * another link, but cannot run Raft. So each of the two nodes also connects directly to the other
  * node's nats-server, and subscribes and sends its requests there.
+ *
+ * The servers' routes use only the nodes' main addresses. A fallback route also tries every other
+ * network that the two nodes share, and so outlasts a cut of the main one.
  */
 import type { NodeName } from "@quorate/core";
-import type { MembershipReport } from "@quorate/membership";
+import type { MembershipReport, PeerReport } from "@quorate/membership";
 import {
   type Bus,
   type Clock,
@@ -20,6 +23,8 @@ export interface FallbackRoutes {
   onReport(report: MembershipReport): void;
   /** Returns the connection to use for requests to the given node. */
   busTo(node: NodeName): Pick<Bus, "request">;
+  /** Publishes on the normal connection and on every fallback route, so copies may arrive. */
+  broadcast(subject: string, payload: Uint8Array): void;
   /** Applies changed node and server addresses. */
   useNetwork(config: QuorateConfig): void;
   close(): Promise<void>;
@@ -52,16 +57,25 @@ const NATS_LINK = "nats";
  * closed once its requests are answered.
  */
 const KEPT_MS = 10_000;
+/** The default dead time, in heartbeat intervals. The bus may carry only every second heartbeat. */
+const SILENT_BEATS = 6;
 
 /**
  * Returns the nodes whose heartbeats arrive on another link, but that are unreachable over the NATS
- * bus.
+ * bus. A long dead time does not delay this, because Raft and the leases do not wait for it.
  */
-export function unroutedNodes({ peers }: MembershipReport): readonly NodeName[] {
-  return peers
-    .filter(({ state }) => state === "alive")
-    .filter(({ links }) => links.some(({ link, up }) => link === NATS_LINK && !up))
-    .map(({ node }) => node);
+export function unroutedNodes(
+  { peers }: MembershipReport,
+  beatIntervalMs: number,
+): readonly NodeName[] {
+  const lagMs = SILENT_BEATS * beatIntervalMs;
+  const isUnrouted = ({ links }: PeerReport): boolean => {
+    const nats = links.find(({ link }) => link === NATS_LINK);
+    if (nats === undefined) return false;
+    const freshestMs = Math.min(...links.map(({ silentMs }) => silentMs ?? Infinity));
+    return !nats.up || (nats.silentMs ?? 0) - freshestMs > lagMs;
+  };
+  return peers.filter((peer) => peer.state === "alive" && isUnrouted(peer)).map(({ node }) => node);
 }
 
 export function createFallbackRoutes(options: FallbackRoutesOptions): FallbackRoutes {
@@ -69,13 +83,13 @@ export function createFallbackRoutes(options: FallbackRoutesOptions): FallbackRo
   let { config } = options;
   const fallbackRoutes = new Map<NodeName, FallbackRoute>();
 
-  function open(node: NodeName, server: string): FallbackRoute {
+  function open(node: NodeName, servers: readonly string[]): FallbackRoute {
     log.warn(
-      { node, server },
+      { node, server: servers[0] },
       "node is alive but unreachable over the bus; connecting to its nats-server directly",
     );
     const route: FallbackRoute = {
-      bus: connect(server),
+      bus: connect(servers),
       ready: null,
       neededAtMs: clock.nowMs(),
       pending: 0,
@@ -88,16 +102,17 @@ export function createFallbackRoutes(options: FallbackRoutesOptions): FallbackRo
     return route;
   }
 
-  async function connect(server: string): Promise<Bus | null> {
+  async function connect(servers: readonly string[]): Promise<Bus | null> {
     try {
-      const nats = { ...config.nats, servers: [server] };
+      const nats = { ...config.nats, servers };
       return await connectBus({
         service: "policy-engine",
         config: { ...config, nats },
         log,
+        isOneServer: true,
       });
     } catch (error) {
-      log.warn({ server, error }, "cannot open a fallback route"); // e.g. no password file
+      log.warn({ server: servers[0], error }, "cannot open a fallback route"); // e.g. no password file
       return null;
     }
   }
@@ -105,11 +120,11 @@ export function createFallbackRoutes(options: FallbackRoutesOptions): FallbackRo
   return {
     onReport(report) {
       const nowMs = clock.nowMs();
-      for (const node of unroutedNodes(report)) {
-        const server = serverOf(config, node);
+      for (const node of unroutedNodes(report, config.membership.beatIntervalMs)) {
+        const servers = serverUrlsOf(config, node);
         const known = fallbackRoutes.get(node);
         if (known !== undefined) known.neededAtMs = nowMs;
-        else if (server !== null) fallbackRoutes.set(node, open(node, server));
+        else if (servers.length > 0) fallbackRoutes.set(node, open(node, servers));
       }
       for (const [node, route] of fallbackRoutes) {
         route.isDraining = nowMs - route.neededAtMs >= KEPT_MS;
@@ -129,11 +144,15 @@ export function createFallbackRoutes(options: FallbackRoutesOptions): FallbackRo
         },
       };
     },
+    broadcast(subject, payload) {
+      bus.publish(subject, payload);
+      for (const { ready } of fallbackRoutes.values()) ready?.publish(subject, payload);
+    },
     useNetwork(changed) {
       config = changed;
       for (const [node, route] of fallbackRoutes) {
-        const server = serverOf(config, node);
-        if (server !== null) void route.bus.then((made) => made?.useServers([server]));
+        const servers = serverUrlsOf(config, node);
+        if (servers.length > 0) void route.bus.then((made) => made?.useServers(servers));
       }
     },
     async close() {
@@ -148,12 +167,21 @@ async function closeRoute({ bus }: FallbackRoute): Promise<void> {
 }
 
 /**
- * Returns the URL of the node's nats-server, or null if no configured server URL has the node's
- * address or name.
+ * Returns the configured URL of the peer's nats-server, followed by its URLs on the other links of
+ * this node. Empty if no configured URL has the peer's address or name.
  */
-export function serverOf({ nats, nodes }: QuorateConfig, node: NodeName): string | null {
-  const place = nodes.find(({ name }) => name === node);
-  if (place === undefined) return null;
+export function serverUrlsOf(config: QuorateConfig, peer: NodeName): readonly string[] {
+  const place = config.nodes.find(({ name }) => name === peer);
+  if (place === undefined) return [];
   const hosts = [place.address, place.name, `[${place.address}]`];
-  return nats.servers.find((server) => hosts.includes(new URL(server).hostname)) ?? null;
+  const main = config.nats.servers.find((server) => hosts.includes(new URL(server).hostname));
+  if (main === undefined) return [];
+  const { protocol, port } = new URL(main);
+  const others = config.membership.links
+    .filter(({ addresses }) => addresses[config.node] !== undefined)
+    .flatMap(({ addresses }) => addresses[peer] ?? [])
+    .filter((address) => address !== place.address)
+    .map((address) => `${protocol}//${address.includes(":") ? `[${address}]` : address}:${port}`);
+  // No URL can hold the zone of a link-local address
+  return [main, ...new Set(others.filter((url) => URL.canParse(url)))];
 }

@@ -2,6 +2,7 @@
 import { type EngineInput, type PersistEffect, PolicyLoop } from "@quorate/policy-engine";
 import type { Written } from "@quorate/core";
 import { LivenessLink, systemTimers } from "@quorate/runtime";
+import type { FallbackRoutes } from "../bus/fallback-routes.ts";
 import type { NodeMetrics, NodeMetricsOptions } from "../metrics/node-metrics.ts";
 import { createLocalServices } from "../node/local-services.ts";
 import { createNodePort } from "../bus/peer-requests.ts";
@@ -13,7 +14,9 @@ import type { Storage } from "./open-storage.ts";
 import type { BusConnection } from "./connect-bus.ts";
 
 export interface LoopParts extends Storage, BusConnection {
-  readonly nodePort: Parameters<typeof createNodePort>[0];
+  readonly nodePort: Parameters<typeof createNodePort>[0] & {
+    readonly fallbackRoutes: FallbackRoutes;
+  };
   readonly scheduler: ReturnType<typeof createSchedulerClient>;
   readonly onReport: Parameters<typeof createLocalServices>[0]["onReport"];
   /** Called when the Raft status changes. */
@@ -28,7 +31,7 @@ export interface ConnectedLoop {
 
 export async function createLoop(options: StartOptions, parts: LoopParts): Promise<ConnectedLoop> {
   const { config, clock, log, reboot, signs, onFailure, onRestartRequest, shutdown } = options;
-  const { engine, logStore, roster, restoredIndex, bus, ring } = parts;
+  const { engine, logStore, roster, restoredIndex, ring } = parts;
   const { nodePort, scheduler, onReport, onStatus } = parts;
   const post = (input: EngineInput): void => loop.post(input);
   const { run } = config.paths;
@@ -39,7 +42,7 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
     timers: systemTimers(clock),
     proxy: startProxyHeartbeats({
       config,
-      bus,
+      bus: { publish: (subject, payload) => nodePort.fallbackRoutes.broadcast(subject, payload) },
       seal: ring,
       clock,
       log,
