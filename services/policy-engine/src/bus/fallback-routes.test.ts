@@ -19,10 +19,14 @@ test("only a live node that is unreachable over the bus needs a fallback route",
     peer("d", "pending", "udp:lan=down nats=down"),
     peer("e", "alive", "udp:lan=up"),
     // With a long dead time
-    peer("f", "alive", "udp:lan=up=900 udp:san=up nats=up=900"),
-    peer("g", "alive", "udp:lan=up=800 nats=up=900"),
+    peer("f", "alive", "udp:lan=up=4000 udp:san=up nats=up=4000"),
+    peer("g", "alive", "udp:lan=up=3900 nats=up=4000"),
+    // After a stall of this node
+    peer("h", "alive", "udp:lan=up nats=up=700"),
   ];
   expect(unroutedNodes({ peers } as unknown as MembershipReport, 100)).toEqual(["b", "f"]);
+  expect(unroutedNodes({ peers } as never, 1_000)).toEqual(["b"]);
+  expect(unroutedNodes({ peers, isIdle: true } as never, 100)).toEqual(["b"]);
 });
 
 test.each([

@@ -57,18 +57,22 @@ const NATS_LINK = "nats";
  * closed once its requests are answered.
  */
 const KEPT_MS = 10_000;
-/** The default dead time, in heartbeat intervals. The bus may carry only every second heartbeat. */
-const SILENT_BEATS = 6;
+/**
+ * How far the bus may lag behind another link: both the time and the number of heartbeat intervals.
+ * The time exceeds a usual stall of this node, and is well below a watchdog's lease.
+ */
+const LAG_MAX = { ms: 3_000, beats: 6 };
 
 /**
  * Returns the nodes whose heartbeats arrive on another link, but that are unreachable over the NATS
  * bus. A long dead time does not delay this, because Raft and the leases do not wait for it.
  */
 export function unroutedNodes(
-  { peers }: MembershipReport,
+  { peers, isIdle }: MembershipReport,
   beatIntervalMs: number,
 ): readonly NodeName[] {
-  const lagMs = SILENT_BEATS * beatIntervalMs;
+  // In idle mode a report repeats the times from its beginning
+  const lagMs = isIdle === true ? Infinity : Math.max(LAG_MAX.ms, LAG_MAX.beats * beatIntervalMs);
   const isUnrouted = ({ links }: PeerReport): boolean => {
     const nats = links.find(({ link }) => link === NATS_LINK);
     if (nats === undefined) return false;
