@@ -37,8 +37,8 @@ export async function connectServiceBus({
   isOneServer = false,
 }: ServiceBusOptions): Promise<Bus> {
   const { servers } = config.nats;
-  const echo = noEcho ? { noEcho } : {};
-  const common = { servers, name: `${service}.${config.node}`, log, isOneServer, ...echo };
+  const flags = { ...(noEcho && { noEcho }), ...(isOneServer && { isOneServer }) };
+  const common = { servers, name: `${service}.${config.node}`, log, ...flags };
   // A configured `nats.user` means that the administrator runs their own nats-server.
   if (config.secure && config.nats.user === "")
     return connectSecurely(common, service, config.paths);
