@@ -136,8 +136,8 @@ describe.runIf(HAS_MACHINES)("the PostgreSQL agent", () => {
   ])("trusts a disk that was rolled back until it is marked: $mark", async ({ mark, want }) => {
     await prepare();
     // The rollback of a snapshot keeps the control file's inode and birth time
-    await must(`replicate; data=$(dir 7002); stop 2; cp -a $data $data.snapshot; start 2; connect 1 2
-      cut_off 3; write 1 a; crash 1 2
+    await must(`replicate; data=$(dir 7002); stop 2; cp -a $data $data.snapshot
+      start 2; connect 1 2; cut_off 3; write 1 a; crash 1 2
       find $data -type f ! -name pg_control -delete; cp -aT $data.snapshot $data
       ${mark}
       start 2`);

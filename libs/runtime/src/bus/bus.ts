@@ -83,7 +83,7 @@ export interface Bus {
 export interface BusOptions extends LinkOptions {
   /** The server URLs in order of preference. The first URL is that of this node's own server. */
   readonly servers: readonly string[];
-  /** True if the URLs are those of one server on several networks, so that none is worth a wait. */
+  /** True if all URLs name one server. The bus then does not wait for the first URL on startup. */
   readonly isOneServer?: boolean;
   readonly log: Logger;
 }

@@ -58,20 +58,20 @@ const NATS_LINK = "nats";
  */
 const KEPT_MS = 10_000;
 /**
- * How far the bus may lag behind another link: both the time and the number of heartbeat intervals.
+ * The bus counts as cut once it lags behind another link by this time and by this many heartbeats.
  * The time exceeds a usual stall of this node, and is well below a watchdog's lease.
  */
 const LAG_MAX = { ms: 3_000, beats: 6 };
 
 /**
  * Returns the nodes whose heartbeats arrive on another link, but that are unreachable over the NATS
- * bus. A long dead time does not delay this, because Raft and the leases do not wait for it.
+ * bus. `LAG_MAX` applies if the dead time is longer, because Raft and the leases cannot wait.
  */
 export function unroutedNodes(
   { peers, isIdle }: MembershipReport,
   beatIntervalMs: number,
 ): readonly NodeName[] {
-  // In idle mode a report repeats the times from its beginning
+  // In idle mode, `silentMs` keeps the value that it had when the mode began
   const lagMs = isIdle === true ? Infinity : Math.max(LAG_MAX.ms, LAG_MAX.beats * beatIntervalMs);
   const isUnrouted = ({ links }: PeerReport): boolean => {
     const nats = links.find(({ link }) => link === NATS_LINK);
@@ -116,7 +116,8 @@ export function createFallbackRoutes(options: FallbackRoutesOptions): FallbackRo
         isOneServer: true,
       });
     } catch (error) {
-      log.warn({ server: servers[0], error }, "cannot open a fallback route"); // e.g. no password file
+      // For example, the password file is missing
+      log.warn({ server: servers[0], error }, "cannot open a fallback route");
       return null;
     }
   }
