@@ -85,6 +85,24 @@ test("a lasting fault changes the digest once, and is rechecked with growing pau
   expect(digests.at(-1)).toBeNull();
 });
 
+test("a fault is rechecked at the next tick after an operation or a cleanup on the node", async () => {
+  const resources = primitive("db") + primitive("web");
+  const { state, rounds, digests, run } = bench(cibOf(resources));
+  state.fails = true;
+  await run(10);
+  state.cib = cibOf(resources, { history: STARTED.replace('"start"', '"stop"') });
+  await run(3);
+  expect(rounds.map(({ minute }) => minute)).toEqual([1, 2, 3, 5, 9, 11]);
+  state.fails = false;
+  state.cib = cibOf(resources);
+  await run(1);
+  expect(digests.at(-1)).toBeNull();
+  // Without a fault, operations cause no check
+  state.cib = cibOf(resources, { history: STARTED });
+  await run(5);
+  expect(rounds.at(-1).minute).toBe(14);
+});
+
 test("many resources take turns, a hundred at a time", async () => {
   const ids = Array.from({ length: 250 }, (_, at) => `r${at}`);
   const { checks, rounds, run } = bench(cibOf(ids.map((id) => primitive(id)).join("")));

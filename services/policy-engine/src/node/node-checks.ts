@@ -21,6 +21,7 @@ import {
   preflightNeeds,
   prerequisitesIn,
 } from "@quorate/health";
+import { historyOf, nodeState } from "@quorate/replica";
 import type { Clock } from "@quorate/runtime";
 import { startCallsInSteps } from "@quorate/scheduler";
 import { sharedRun } from "../analysis/shared-run.ts";
@@ -71,6 +72,21 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
   let results = new Map<ResourceId, { readonly key: string; readonly facts: Fact<"starts"> }>();
   let last = { digest: null as string | null, sinceMs: 0, hasFault: false, isComplete: true };
   let running: Promise<unknown> = Promise.resolve();
+  /** This node's operation history when the last full check began. */
+  let checkedHistory: readonly XmlElement[] = [];
+
+  function currentHistory(): readonly XmlElement[] {
+    const state = nodeState(parts.cib(), node);
+    return state === null ? [] : historyOf(state);
+  }
+
+  function hasHistoryChanged(): boolean {
+    const history = currentHistory();
+    return (
+      history.length !== checkedHistory.length ||
+      history.some((entry, at) => entry !== checkedHistory[at])
+    );
+  }
 
   /** Drops the results that no longer apply, and returns the plan for the present placement. */
   async function update(isFresh: boolean): Promise<Plan> {
@@ -97,6 +113,7 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
   }
 
   async function check(isFresh: boolean): Promise<NodeFacts> {
+    if (isFresh) checkedHistory = currentHistory();
     const {
       key,
       needs,
@@ -150,7 +167,9 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
       // A fault is usually repaired soon after it is found, so the pauses begin short and double
       const faultMs = last.hasFault ? (machine?.atMs ?? 0) - last.sinceMs : intervalMs;
       const ageMs = clock.nowMs() - (machine?.atMs ?? Number.NEGATIVE_INFINITY);
-      if (ageMs >= Math.min(faultMs, intervalMs)) await fresh();
+      // A repair usually ends with a cleanup or a start, and both change the history
+      const mayBeRepaired = last.hasFault && hasHistoryChanged();
+      if (mayBeRepaired || ageMs >= Math.min(faultMs, intervalMs)) await fresh();
       else if (!last.isComplete) await cached();
     },
   };
