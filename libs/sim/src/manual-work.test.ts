@@ -397,6 +397,20 @@ describe("a corrected value is probed on every node", () => {
     expect([site.on("db").length, site.on("db").includes("n1"), site.offs]).toEqual([1, false, []]);
   });
 
+  test("if it was corrected in maintenance, after probes had said 'not installed'", () => {
+    const site = settled();
+    site.exitCode = ({ parameters }) => (parameters.size === "5m" ? 5 : null);
+    const xml = primitive("share").replace('value="0"', 'value="5m"');
+    site.send({
+      kind: "cib",
+      operation: { kind: "create", section: "resources", xml, parentId: null },
+    });
+    site.run(5_000);
+    expect(site.on("share")).toEqual([]);
+    inMaintenance(site, () => setSize(site, "share", 5));
+    expect(site.on("share")).toHaveLength(1);
+  });
+
   test("and a probe that has failed under the typo costs no later stop", () => {
     const site = settled();
     inMaintenance(site, () => {

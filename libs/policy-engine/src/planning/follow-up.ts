@@ -1,16 +1,18 @@
 /** Recognizes a plan whose own success changes what the scheduler decides. */
-import { INTERIM_META } from "@quorate/executor";
+import { INTERIM_META, isProbe } from "@quorate/executor";
 import { configuredId } from "@quorate/replica";
 import type { Decision } from "@quorate/scheduler";
 import type { Action } from "@quorate/transition";
 import { isOperation } from "../io/action-to-operation.ts";
+import { type Place, placeKey } from "../snapshot/facts.ts";
 
 export function needsFollowUp(decision: Decision): boolean {
   return (
     decision.graph.actions.some(({ meta }) => meta[INTERIM_META] === "decision") ||
     fencesRestrictingHistory(decision) ||
     mayFreeStuckStart(decision) ||
-    stopsFailedCopy(decision)
+    stopsFailedCopy(decision) ||
+    repeatsFailedProbe(decision)
   );
 }
 
@@ -44,6 +46,15 @@ function stopsFailedCopy({ graph, state }: Decision): boolean {
   return [...operations.values()].some(
     (own) => count(own, "stop") > count(own, "start", "migrate_from"),
   );
+}
+
+/** A failed probe bans its node until another one has replaced it, as after a maintenance. */
+function repeatsFailedProbe({ graph, state }: Decision): boolean {
+  const keyOf = ({ resource, node }: Place): string =>
+    placeKey({ resource: configuredId(resource), node });
+  const failed = new Set(state.failedOperations.filter(isProbe).map(keyOf));
+  if (failed.size === 0) return false;
+  return graph.actions.filter(isOperation).some((one) => isProbe(one) && failed.has(keyOf(one)));
 }
 
 function count(actions: readonly Action[], ...tasks: readonly string[]): number {
