@@ -549,12 +549,8 @@ export class World implements Environment {
       );
     };
     const to = { node: gateway, client: "gateway" } as const;
-    const isSent = this.bus.request(
-      engineOn(from),
-      to,
-      command(encodeFenceRequest, request),
-      deliver,
-    );
+    const message = command(encodeFenceRequest, request);
+    const isSent = this.bus.request(engineOn(from), to, message, deliver, () => answer(null));
     clock.after(isSent ? request.timeoutMs + FENCE_SLACK_MS : 1, () => answer(null));
   }
 

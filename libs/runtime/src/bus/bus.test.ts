@@ -132,6 +132,17 @@ test("a request is answered, has no responder, or times out; unsubscribing stops
   });
 });
 
+test("a pending request fails when its server dies, without waiting for its timeout", async () => {
+  const on = await connectedBus([addresses[0] ?? ""]);
+  const arrived = new Promise((resolve) => on.subscribe("mute", resolve));
+  const outcome = on.request("mute", bytes(""), 3_600_000).catch((error) => error.code);
+  await arrived;
+  await servers.get("s0").kill();
+  expect(await outcome).toBe("QUORATE_DISCONNECTED");
+  await startServer(0);
+  await awaitRoutes();
+});
+
 test("a handler that throws keeps receiving messages", async () => {
   const on = await connectedBus([addresses[0] ?? ""]);
   const received: string[] = [];

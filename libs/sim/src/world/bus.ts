@@ -4,6 +4,7 @@
  * services/policy-engine/src/bus/fallback-routes.ts:
  * - A service uses its own node's server, and otherwise the first one that answers.
  * - A message crosses at most one route, because servers do not relay.
+ * - A request fails as soon as its sender's connection has closed.
  * - A policy-engine also connects to the server of a node that it reaches only by UDP.
  */
 import type { NodeName } from "@quorate/core";
@@ -43,6 +44,11 @@ interface Client extends ConnectionEnd {
   readonly fallbacks: Map<NodeName, { connection: BusConnection | null; neededAtMs: number }>;
 }
 
+interface PendingRequest {
+  readonly sender: BusConnection;
+  readonly onClosed: () => void;
+}
+
 interface Route {
   connection: BusConnection | null;
   retryAtMs: number;
@@ -65,6 +71,9 @@ export class Bus {
   readonly #clients = new WeakMap<Process, Client>();
   /** The same route is stored for both directions. */
   readonly #routes = new Map<NodeName, Map<NodeName, Route>>();
+  readonly #pending = new Set<PendingRequest>();
+  /** The connections that their clients have left for the home server. */
+  readonly #retired = new WeakSet<BusConnection>();
   #hasServers = false;
 
   constructor(queue: EventQueue, network: Network, hosts: () => ReadonlyMap<NodeName, BusHost>) {
@@ -99,6 +108,7 @@ export class Bus {
     to: BusAddress,
     message: BusMessage,
     onArrival: (reply: Reply) => void,
+    onClosed?: () => void,
   ): boolean {
     if (!this.#hasServers) {
       const reply: Reply = ({ traffic }, onReply) =>
@@ -111,7 +121,13 @@ export class Bus {
     const sender = fallback?.isOpen === true ? fallback : (client?.connection ?? null);
     const [receiver] = sender === null ? [] : this.#subscriptions(sender, to);
     if (sender === null || receiver === undefined) return false;
-    const reply: Reply = (answer, onReply) => this.#carry(receiver, sender, answer, onReply);
+    const pending = onClosed && { sender, onClosed };
+    if (pending) this.#pending.add(pending);
+    const reply: Reply = (answer, onReply) =>
+      this.#carry(receiver, sender, answer, () => {
+        if (pending) this.#pending.delete(pending);
+        onReply();
+      });
     this.#carry(sender, receiver, message, () => onArrival(reply));
     return true;
   }
@@ -174,6 +190,17 @@ export class Bus {
         if (client !== null) this.#keepConnected(client, isPowered);
       }
     }
+    this.#failPending(isPowered);
+  }
+
+  #failPending(isPowered: (node: NodeName) => boolean): void {
+    for (const sender of new Set(Array.from(this.#pending, (one) => one.sender)))
+      if (this.#retired.has(sender)) sender.advance(POLL_MS, isPowered);
+    for (const pending of this.#pending) {
+      if (pending.sender.isOpen) continue;
+      this.#pending.delete(pending);
+      pending.onClosed();
+    }
   }
 
   #keepRoute(one: NodeName, other: NodeName, isPowered: (node: NodeName) => boolean): void {
@@ -202,7 +229,9 @@ export class Bus {
     } else if (connection.b.node !== node && nowMs >= client.homeCheckAtMs) {
       client.homeCheckAtMs = nowMs + HOME_CHECK_MS;
       const home = this.#connect(client, node);
-      if (home !== null && this.#isRouted(home, connection)) client.connection = home;
+      if (home === null || !this.#isRouted(home, connection)) return;
+      this.#retired.add(connection);
+      client.connection = home;
     }
   }
 
