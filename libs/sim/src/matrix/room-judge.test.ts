@@ -21,6 +21,8 @@ test.each([
   ["late off", "a- b1, a2 b1, a- b1, a3* b1, a- b1", {}],
   ["takeover without proof", "a- b1, a- b1*", { takeoverFromMs: 2 }],
   ["not reset", "a1* b1, a1 b1, a1 b1*", { mustReset: ["a"] }],
+  ["not reset: c", "a1* b1 c1, a- b1* c1", { mustReset: ["a", "c"] }],
+  ["not reset: a", "a1* b1 c1, a1 b1* c-", { mustReset: ["a", "c"], areFencedSingly: true }],
   ["no alarm", "a- b1*, a- b1*, a- b1*", { alarmFromMs: 1 }],
 ])("%s, at the end of %s", (violation, history, terms) => {
   const views = history.split(", ").map(viewOf);

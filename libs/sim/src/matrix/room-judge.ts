@@ -8,8 +8,13 @@ export interface RoomTerms {
   readonly rooms: readonly (readonly NodeName[])[];
   /** Until then, nothing proves that the lost nodes are off, so no other node may take over. */
   readonly takeoverFromMs: number;
-  /** The nodes that must have been reset before any takeover, and by the end of the trial. */
+  /** The nodes that must have been reset by the end of the trial. */
   readonly mustReset: readonly NodeName[];
+  /**
+   * If devices fence those nodes one by one, a takeover must follow only the reset of the active
+   * ones. Otherwise it must follow the reset of all.
+   */
+  readonly areFencedSingly: boolean;
   /** From then on, an alarm must be open, even if the service runs. */
   readonly alarmFromMs: number;
 }
@@ -35,14 +40,24 @@ export class RoomJudge {
     const heir = view.machines.find((one) => isActive(one) && !isActive(seenIn(this.#first, one)));
     if (heir !== undefined && view.nowMs < takeoverFromMs)
       throw new Violation(`takeover without proof: ${heir.name}`);
-    if (heir !== undefined) this.checkResets();
+    if (heir !== undefined) this.#checkResetsOf(this.#predecessors());
     if (view.nowMs > alarmFromMs && !view.hasAlarm) throw new Violation("no alarm");
     this.#last = view;
   }
 
   /** @throws Violation */
   checkResets(): void {
-    const running = this.#terms.mustReset.filter((name) => !this.#switchedOff.has(name));
+    this.#checkResetsOf(this.#terms.mustReset);
+  }
+
+  #predecessors(): readonly NodeName[] {
+    const { mustReset, areFencedSingly } = this.#terms;
+    const active = this.#first.machines.filter(isActive).map(({ name }) => name);
+    return mustReset.filter((name) => !areFencedSingly || active.includes(name));
+  }
+
+  #checkResetsOf(nodes: readonly NodeName[]): void {
+    const running = nodes.filter((name) => !this.#switchedOff.has(name));
     if (running.length > 0) throw new Violation(`not reset: ${running.join(", ")}`);
   }
 

@@ -104,6 +104,7 @@ class RoomRun {
       takeoverFromMs: this.#needsAlarm ? Infinity : provenAtMs,
       rooms: [struck, other],
       mustReset: fault === "room-power-returns" || off === "either-room" ? [] : mayBeOff,
+      areFencedSingly: fault === "rooms-link-cut-not-devices",
       alarmFromMs: this.#needsAlarm ? view.nowMs + this.#withinMs : Infinity,
     };
     this.#roomJudge = new RoomJudge(roomTerms, view);
