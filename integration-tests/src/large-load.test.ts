@@ -108,13 +108,14 @@ test("a new node gets the configuration as a snapshot, and nothing else happens"
   const addedAtMs = Date.now();
   expect(await cluster.cli(dc!, "node", "add", "node4")).toMatchObject({ code: 0 });
   await cluster.settled();
+  // Its executor can join while the leader still encodes the snapshot
+  await expect.poll(() => templatesOn("node4", "third"), WAIT).toBe(TEMPLATES);
   measured(
-    `until node4 is online, after ${Math.round(received / MIB)} MiB`,
+    `until node4 has the CIB, after ${Math.round(received / MIB)} MiB`,
     Date.now() - addedAtMs,
   );
 
   // The snapshot is larger than the longest message of the bus
   expect(received).toBeGreaterThan(9 * MIB);
-  expect(await templatesOn("node4", "third")).toBe(TEMPLATES);
   expect(cluster.events.find({ type: "node.lost", after })).toEqual([]);
 });
