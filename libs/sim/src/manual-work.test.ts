@@ -411,6 +411,19 @@ describe("a corrected value is probed on every node", () => {
     expect(site.on("share")).toHaveLength(1);
   });
 
+  test("also the second time, when the probes are those of an earlier plan", () => {
+    const resources = DB.resources + primitive("share", { "target-role": "Stopped" });
+    const site = settled({ ...DB, resources });
+    site.exitCode = ({ parameters }) => (parameters.size === "5m" ? 5 : null);
+    const correct = (size) => inMaintenance(site, () => setSize(site, "share", size), onlyShare);
+    const onlyShare = (_site, on) => site.meta("share", { maintenance: on });
+    for (const size of ["5m", 5, "5m"]) correct(size);
+    onlyShare(site, true);
+    site.meta("share", { "target-role": "Started" });
+    correct(5);
+    expect(site.on("share")).toHaveLength(1);
+  });
+
   test("and a probe that has failed under the typo costs no later stop", () => {
     const site = settled();
     inMaintenance(site, () => {

@@ -10,6 +10,11 @@ export class FollowUps {
     this.#isAsked = needsFollowUp;
   }
 
+  /** An empty plan ends the series, so a later plan repeats nothing. */
+  onEmptyPlan(): void {
+    this.#followed = null;
+  }
+
   /** Call once for each transition that ends. */
   isDue({ actions }: Graph, isComplete: boolean): boolean {
     const isAsked = this.#isAsked && isComplete;

@@ -279,7 +279,7 @@ export class TransitionController {
     this.#interlock.onPlan(plan.refusals);
     if (!graph.actions.some(({ kind }) => kind !== "pseudo")) {
       if (this.#held.size === 0) this.#lastFailure = null;
-      return;
+      return this.#followUps.onEmptyPlan();
     }
     this.#leftover = plan.left;
     this.#transition = this.nextTransition;
