@@ -62,6 +62,7 @@ const ROUTE_STALL_MS = 3_000;
 const ROUTE_RETRY_MS = 1_000;
 const HOME_FIRST_MS = 1_500;
 const HOME_CHECK_MS = 2_000;
+const RETIRE_MS = 5_000;
 const FALLBACK_KEPT_MS = 10_000;
 
 export class Bus {
@@ -72,8 +73,8 @@ export class Bus {
   /** The same route is stored for both directions. */
   readonly #routes = new Map<NodeName, Map<NodeName, Route>>();
   readonly #pending = new Set<PendingRequest>();
-  /** The connections that their clients have left for the home server. */
-  readonly #retired = new WeakSet<BusConnection>();
+  /** The connections that only pending requests still use, with the time when each is closed. */
+  readonly #retired = new WeakMap<BusConnection, number>();
   #hasServers = false;
 
   constructor(queue: EventQueue, network: Network, hosts: () => ReadonlyMap<NodeName, BusHost>) {
@@ -142,8 +143,11 @@ export class Bus {
       const connection = client.fallbacks.get(peer)?.connection ?? null;
       client.fallbacks.set(peer, { connection, neededAtMs: nowMs });
     }
-    for (const [peer, { neededAtMs }] of client.fallbacks)
-      if (nowMs - neededAtMs >= FALLBACK_KEPT_MS) client.fallbacks.delete(peer);
+    for (const [peer, { connection, neededAtMs }] of client.fallbacks) {
+      if (nowMs - neededAtMs < FALLBACK_KEPT_MS) continue;
+      client.fallbacks.delete(peer);
+      if (connection !== null) this.#retired.set(connection, Infinity);
+    }
   }
 
   /** The connections of the addressee that the sender's server can deliver to. */
@@ -194,8 +198,12 @@ export class Bus {
   }
 
   #failPending(isPowered: (node: NodeName) => boolean): void {
-    for (const sender of new Set(Array.from(this.#pending, (one) => one.sender)))
-      if (this.#retired.has(sender)) sender.advance(POLL_MS, isPowered);
+    for (const sender of new Set(Array.from(this.#pending, (one) => one.sender))) {
+      const closesAtMs = this.#retired.get(sender);
+      if (closesAtMs === undefined) continue;
+      sender.advance(POLL_MS, isPowered);
+      if (this.#queue.nowMs >= closesAtMs) sender.close();
+    }
     for (const pending of this.#pending) {
       if (pending.sender.isOpen) continue;
       this.#pending.delete(pending);
@@ -230,7 +238,7 @@ export class Bus {
       client.homeCheckAtMs = nowMs + HOME_CHECK_MS;
       const home = this.#connect(client, node);
       if (home === null || !this.#isRouted(home, connection)) return;
-      this.#retired.add(connection);
+      this.#retired.set(connection, nowMs + RETIRE_MS);
       client.connection = home;
     }
   }
