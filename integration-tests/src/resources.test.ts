@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { inflateSync } from "node:zlib";
-import { parseCib } from "@quorate/cib";
+import { UNVERIFIED_ATTRIBUTE, parseCib } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import { outlineOf, schedule } from "@quorate/scheduler";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
@@ -205,13 +205,16 @@ test("cleanup only clears a group's failures: the group keeps running on its nod
   const mark = cluster.events.mark();
   const done = await cluster.cli("node3", "resource", "cleanup", "server1");
   expect(done, done.stderr).toMatchObject({ code: 0 });
-  const [cleaned] = await cluster.until("the clean-up", async () =>
+  await cluster.until("the clean-up", async () =>
     nonEmpty(cluster.events.find({ type: "resource.cleaned-up", after: mark })),
   );
-  await cluster.until(
-    "the probes after it, and what follows from them",
-    async () => cluster.events.find({ type: "transition.completed", after: cleaned! }).length > 0,
-  );
+  // A probe that finds a copy aborts its transition, so none may ever complete
+  await cluster.until("the probes after it, and the monitors", async () => {
+    const { xml } = await cluster.client("node3").cibQuery("status", { latest: true });
+    const monitors = new Set(xml.match(/ id="server1_[a-z]+_monitor_[1-9]/g));
+    return !xml.includes(UNVERIFIED_ATTRIBUTE) && monitors.size === 3;
+  });
+  expect(await cluster.cli("node3", "wait", "healthy")).toMatchObject({ code: 0 });
   await cluster.settled();
   expect(await failures()).toEqual([]);
   expect(serverOf(1)).toEqual(before);
