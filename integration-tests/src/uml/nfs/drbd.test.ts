@@ -34,7 +34,10 @@ describe.runIf(HAS_UML)(`NFS on DRBD, seed ${SEED}`, { timeout: LIMIT_MS }, () =
 
   test("the recipe works as typed", async () => {
     await formCluster(site);
-    await follow(site, ["Prepare the nodes", "Two nodes with DRBD", "Mount it"].flatMap(stepsOf));
+    await follow(
+      site,
+      ["Prepare the nodes", "Two nodes with DRBD", "Mount it"].flatMap((title) => stepsOf(title)),
+    );
     writers = await startWriters(site);
     await expectRecovery();
   });

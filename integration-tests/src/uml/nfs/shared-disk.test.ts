@@ -18,7 +18,10 @@ describe.runIf(HAS_UML)("NFS on a shared disk", { timeout: LIMIT_MS }, () => {
 
   test("the recipe works as typed, with locks before any reboot", async () => {
     await formCluster(site, { nodeOptions: "--single-process" });
-    await follow(site, ["Prepare the nodes", "A shared disk", "Mount it"].flatMap(stepsOf));
+    await follow(
+      site,
+      ["Prepare the nodes", "A shared disk", "Mount it"].flatMap((title) => stepsOf(title)),
+    );
     writers = await startWriters(site);
     await writers.verify();
     await untilOkAndReady(site.machine("node1"));
