@@ -3,7 +3,7 @@
  * faults. PVFS2_PREFIX names an installation for Berkeley DB, with pvfs2-client.
  */
 import { loadavg } from "node:os";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { startPduEmulator } from "@quorate/fixtures/pdu-emulator";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type PageReader, makePageReader, sectionsOf } from "../../systemd/docs-page-runner.ts";
@@ -19,6 +19,7 @@ const PREFIX = process.env["PVFS2_PREFIX"] ?? "";
 const PROGRAMS = [
   "sbin/pvfs2-server",
   "bin/pvfs2-check-server",
+  "bin/pvfs2-remove-object",
   "sbin/pvfs2-client",
   "sbin/pvfs2-client-core",
 ];
@@ -67,12 +68,26 @@ describe.runIf(HAS_UML && PREFIX !== "")("mount -t pvfs2", { timeout: CASE_MS },
   });
 
   test("a client without caches reads every acknowledged file", async () => {
-    await client().must("sync -f /root");
-    await client().powerCut();
-    await client().powerOn();
-    await mount();
+    await restartClient();
     console.log(await client().must("sed -n 's/ .* ok$//p' writes-* | tee names | grep -c ."));
     expect(await client().must("perl files.pl read /mnt/pvfs2 <names")).toBe("");
+  });
+
+  test("an entry without a file denies its creation, until the guide's repair", async () => {
+    const path = "/mnt/pvfs2/dangling/file";
+    const id = await rack
+      .machine("node1")
+      .must(`awk '$1 == "ID" { print $2 }' /etc/pvfs2/pvfs2-fs.conf`);
+    const remove = `pvfs2-remove-object --fsid ${id.trim()}`;
+    await client().must(`mkdir ${dirname(path)} && touch ${path}`);
+    expect(await isInterruptedCreation("dangling/file 0 Permission denied")).toBe(false);
+    await client().must(`${remove} --object $(stat -c %i ${path})`);
+    await restartClient();
+    const create = `perl -e 'open my $file, ">", "${path}" or print $!'`;
+    const error = await client().must(create);
+    expect(await isInterruptedCreation(`dangling/file 0 ${error}`), error).toBe(true);
+    await client().must(`${remove} --parent $(stat -c %i ${dirname(path)}) --dirent file`);
+    expect(await client().must(create)).toBe("");
   });
 });
 
@@ -135,6 +150,14 @@ async function mount(): Promise<void> {
   await client().must(`set -e\n${codeOf(PAGE, "modprobe orangefs")}`);
 }
 
+/** Empties the client's caches. */
+async function restartClient(): Promise<void> {
+  await client().must("sync -f /root");
+  await client().powerCut();
+  await client().powerOn();
+  await mount();
+}
+
 /** Prints what the applications saw. Fails if one does not recover, or gets an unexpected error. */
 async function whileWriting(title: string, fault: () => Promise<unknown>): Promise<void> {
   trials += 1;
@@ -154,8 +177,14 @@ async function whileWriting(title: string, fault: () => Promise<unknown>): Promi
   console.log(
     `${title}: ${JSON.stringify({ files: lines.length, errors, pause, load: loadavg()[0] })}`,
   );
-  // The guide's "A file creation that was interrupted"
-  expect.soft(errors.filter((line) => !line.endsWith("File exists"))).toEqual([]);
+  for (const line of errors) expect.soft(await isInterruptedCreation(line), line).toBe(true);
+}
+
+/** The guide's "A file creation that was interrupted": the entry exists, but its file does not. */
+async function isInterruptedCreation(line: string): Promise<boolean> {
+  const path = `/mnt/pvfs2/${line.split(" ")[0]}`;
+  const isDangling = `ls -f ${dirname(path)} | grep -qx ${basename(path)} && ! stat ${path}`;
+  return line.endsWith("Permission denied") && (await client().run(isDangling)).code === 0;
 }
 
 async function untilProgress(name: string): Promise<void> {
