@@ -4,7 +4,7 @@
  * services/policy-engine/src/bus/fallback-routes.ts:
  * - A service uses its own node's server, and otherwise the first one that answers.
  * - A message crosses at most one route, because servers do not relay.
- * - A request fails as soon as its sender's connection has closed.
+ * - A request with `onClosed` fails as soon as its sender's connection has closed.
  * - A policy-engine also connects to the server of a node that it reaches only by UDP.
  */
 import type { NodeName } from "@quorate/core";

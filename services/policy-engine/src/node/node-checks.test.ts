@@ -85,7 +85,7 @@ test("a lasting fault changes the digest once, and is rechecked with growing pau
   expect(digests.at(-1)).toBeNull();
 });
 
-test("a fault is rechecked at the next tick after an operation or a cleanup on the node", async () => {
+test("a fault is rechecked at the next tick after an operation or a cleanup", async () => {
   const resources = primitive("db") + primitive("web");
   const { state, rounds, digests, run } = bench(cibOf(resources));
   state.fails = true;
