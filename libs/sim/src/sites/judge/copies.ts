@@ -10,8 +10,8 @@ export interface Copy {
   readonly has: Record<Role, boolean>;
   /** Where it runs on its node. Empty if any call can show that it is gone. */
   readonly places: Set<string>;
-  /** When it was last started. */
-  startedAtMs: number;
+  /** When it last gained each role. */
+  readonly gainedAtMs: Record<Role, number>;
   /**
    * A call that was ordered before this time may rely on the role. It is infinite after a successful
    * start or promotion, and finite after a loss of which the DC has yet to learn.
@@ -88,7 +88,7 @@ export class Copies {
       has: { started: false, promoted: false },
       servesUntilMs: { started: -Infinity, promoted: -Infinity },
       places: new Set(),
-      startedAtMs: -Infinity,
+      gainedAtMs: { started: -Infinity, promoted: -Infinity },
       visibleFromMs: { started: -Infinity, promoted: -Infinity },
       isInMaintenance: false,
       isPromotedByHand: false,
@@ -127,6 +127,7 @@ export class Copies {
     if (!reaches(call, copy)) return;
     copy.isPhantom = false;
     if (task === "promote") {
+      if (!copy.has.promoted) copy.gainedAtMs.promoted = nowMs;
       copy.has.promoted = true;
       copy.endedByHand = null;
     }
@@ -295,7 +296,7 @@ export function reveal(copy: Copy, nowMs: number): void {
 }
 
 function launch(copy: Copy, place: string, nowMs: number): void {
-  if (!copy.has.started) copy.startedAtMs = nowMs;
+  if (!copy.has.started) copy.gainedAtMs.started = nowMs;
   copy.has.started = true;
   copy.places.add(place);
   if (copy.endedByHand === "started") copy.endedByHand = null;

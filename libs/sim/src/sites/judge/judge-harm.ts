@@ -107,10 +107,12 @@ function underLocalUser(call: Call, situation: Situation): string | null {
     if (kind !== "stops-before" || !isPrimary) continue;
     const endsRole = own.has[primaryRole] && (call.task === "stop" || primaryRole === "promoted");
     if (!endsRole || copies.some((other) => standsIn(other, call, tie))) continue;
-    const isBound = ({ startedAtMs }: Copy): boolean => startedAtMs < (tie.untiedAtMs ?? Infinity);
+    // A start or promotion after the untying has never had that user
+    const isBound = ({ gainedAtMs }: Copy, role: Role): boolean =>
+      Math.max(gainedAtMs.started, gainedAtMs[role]) < (tie.untiedAtMs ?? Infinity);
     const isUsed = known
       .filter(({ primitive, node }) => primitive === dependent && node === call.node)
-      .filter((user) => isBound(own) && isBound(user))
+      .filter((user) => isBound(own, primaryRole) && isBound(user, "started"))
       .filter(({ has, hasMigrated }) => has[dependentRole] || hasMigrated)
       .some((user) => !(cannotWait && isPinned(user, situation)));
     const whom = tie.untiedAtMs === undefined ? "a user" : "a former user";

@@ -17,6 +17,7 @@ const CONFIGURATION = `<configuration><crm_config/><resources>
   <rsc_colocation rsc="ip" with-rsc="g" score="INFINITY"/>
 </constraints></configuration>`;
 const UP = "start db n1, start db n2, promote db n1, start disk n1, start app n1";
+const REMOTE_USER = "start db n1, start db n2, promote db n2, start disk n1";
 
 const EDITS = {
   unmanage: (id) => [
@@ -25,6 +26,7 @@ const EDITS = {
   ],
   manage: () => ["", ""],
   untie: () => [/<\/?group[^>]*>/g, ""],
+  unorder: () => [/<rsc_order[^>]*>/, ""],
   delete: (id) => [`<primitive id="${id}" provider="p"/>`, ""],
   rename: (id) => [`id="${id}"`, `id="${id}-renamed"`],
 };
@@ -171,6 +173,9 @@ test.each([
   [`${PROBED}, unmanage app, manage app, probe app n1 7, stop app n1, start app n1`, NO_OBJECTION],
   [`${UP}, untie, stop disk n1`, /under a former user: stop of disk on n1/],
   [`${UP}, untie, stop app n1, start app n1, stop disk n1`, NO_OBJECTION],
+  [`${UP}, unorder, demote db n1`, /under a former user: demote of db on n1/],
+  [`${UP}, unorder, promote db n1, demote db n1`, /under a former user: demote of db on n1/],
+  [`${REMOTE_USER}, unorder, demote db n2, promote db n1, demote db n1`, NO_OBJECTION],
   [`${UP}, untie, settled, stop disk n1`, NO_OBJECTION],
   [`${UP}, left n1, off n1`, /a healthy node is switched off: n1/],
   ["probe ip n1 1, left n1, off n1", /a healthy node is switched off: n1/],
