@@ -63,9 +63,11 @@ async function provideCrmSimulate(): Promise<void> {
   const root = join(work, "debian");
   await unpackDebianPackage("pacemaker-cli-utils", root, { suite: SUITE, withDependencies: true });
   const loader = find("debian/usr/lib/*/ld-linux*");
+  // The libraries of cluster-glue are not in the multiarch directory.
+  const libraries = `${dirname(loader)}:${root}/usr/lib`;
   const script = `#!/bin/sh
 export PCMK_schema_directory="${root}/usr/share/pacemaker"
-exec "${loader}" --library-path "${dirname(loader)}" "${root}/usr/sbin/crm_simulate" "$@"
+exec "${loader}" --library-path "${libraries}" "${root}/usr/sbin/crm_simulate" "$@"
 `;
   writeFileSync(join(work, "crm_simulate"), script, { mode: 0o755 });
   process.env["PATH"] = `${work}:${process.env["PATH"] ?? ""}`;
