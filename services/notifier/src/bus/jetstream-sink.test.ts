@@ -1,5 +1,5 @@
 /** Tests the JetStream event archive against a real nats-server. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { jetstreamManager } from "@nats-io/jetstream";
@@ -23,6 +23,11 @@ import {
 import { createJetStreamSink, eventMessage } from "./jetstream-sink.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-jetstream-sink-"));
+/**
+ * After deleting its last stream, nats-server removes the empty directories in the background, which
+ * can make the creation of the next stream fail. This stream keeps them from becoming empty.
+ */
+const PERMANENT_STREAM = "PERMANENT";
 let server: NatsServerHandle;
 let bus: Bus;
 
@@ -34,12 +39,18 @@ beforeAll(async () => {
   server = await startNatsServer({ binary, ...own, ...place });
   bus = await connectBus({ servers: [server.url], name: "test", log: silentLogger });
   await new Promise<void>((resolve) => bus.onStatus(({ connected }) => connected && resolve()));
+  const connection = await connect({ servers: server.url });
+  const { streams } = await jetstreamManager(connection);
+  await streams.add({ name: PERMANENT_STREAM, storage: "file" });
+  await connection.close();
 });
 // Each stream reserves storage, and the server has room for only a few
 afterEach(async () => {
   const connection = await connect({ servers: server.url });
   const { streams } = await jetstreamManager(connection);
-  for (const name of await streams.names().next()) await streams.delete(name);
+  for (const name of await streams.names().next()) {
+    if (name !== PERMANENT_STREAM) await streams.delete(name);
+  }
   await connection.close();
 });
 afterAll(async () => {
@@ -87,6 +98,21 @@ test("stores a redelivered old event without triggering a resend", async () => {
   expect(await deliver(open(), 8, 7)).toEqual({ kind: "delivered" });
   expect(await stream.end()).toEqual({ sequence: 4, eventId: "8.1" });
   expect(await deliver(open(), 10, 9), "it lacks one").toEqual({ kind: "behind", after: place(8) });
+});
+
+test("stores the event on a retry after the server could not create the stream", async () => {
+  const sink = createJetStreamSink({ bus, cluster: "retry", servers: () => 1 });
+  const delivery = { event: lost(), id: "812.1" };
+  const obstacle = join(dir, "jetstream", "$G", "streams", eventStreamName("retry"));
+  writeFileSync(obstacle, "");
+  expect(await sink.deliver(delivery)).toEqual({
+    kind: "failed",
+    reason: "create event stream: error creating store for stream",
+  });
+  rmSync(obstacle);
+  expect(await sink.deliver(delivery)).toEqual({ kind: "delivered" });
+  const stream = await ensureEventStream({ bus, cluster: "retry", servers: 1 });
+  expect(await stream.end()).toEqual({ sequence: 1, eventId: "812.1" });
 });
 
 test("stores a batch in order, up to the first invalid event", async () => {
