@@ -73,6 +73,14 @@ export function archivedEvents(via: SystemdMachine): Promise<readonly ArchivedEv
   });
 }
 
+/** True if the machine's server restored a stream before it first joined a JetStream cluster. */
+export async function hasJoinedWithStream(machine: SystemdMachine): Promise<boolean> {
+  const log = await machine.must("journalctl --unit quorate-nats-server");
+  const joined = log.indexOf("Starting JetStream cluster");
+  if (joined < 0) throw new Error("nats-server has not started in a cluster");
+  return log.slice(0, joined).includes("Starting restore for stream");
+}
+
 function withoutSubscriber(
   via: SystemdMachine,
   service: string,

@@ -3,7 +3,7 @@
  * services. A client uses their web server, and a webhook receives their events.
  */
 import { copyFileSync, existsSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { eventId, isOutdatedNatsServer } from "@quorate/core";
 import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -13,7 +13,12 @@ import { type ObservedCluster, observe } from "../machines/observed-cluster.ts";
 import { PAGE } from "../machines/shared-disk.ts";
 import { HAS_MACHINES, makeSystemdMachines } from "../machines/systemd-machines.ts";
 import { CREATE_FENCE_DEVICE, initAndJoin } from "../machines/init-and-join.ts";
-import { archivedEvents, currentReplicas, serverVersion } from "./inspect-bus.ts";
+import {
+  archivedEvents,
+  currentReplicas,
+  hasJoinedWithStream,
+  serverVersion,
+} from "./inspect-bus.ts";
 import { oldPackage } from "./old-package.ts";
 
 export const LIMIT_MS: number = 15 * 60_000;
@@ -22,6 +27,18 @@ export const NODES: readonly string[] = ["node1", "node2", "node3"];
 export const INSTALL = "apt install -y --no-install-recommends --allow-downgrades";
 export const ROLL_BACK: string = `${INSTALL} ./old.deb && quorate upgrade restart`;
 export const RESTART_BUS = "systemctl restart quorate-nats-server";
+
+const STORE = "/var/lib/quorate-nats/jetstream";
+const DROP_IN = "/run/systemd/system/quorate-nats-server.service.d/empty-store.conf";
+/**
+ * Up to 0.7.0, the first server may bring its events into the replicated stream, whose other
+ * replicas then lack them. This makes the old release start from equal replicas.
+ */
+const EMPTY_STORE_AT_JOIN = `mkdir -p ${dirname(DROP_IN)} && cat >${DROP_IN} <<'END'
+[Service]
+ExecStartPre=/bin/sh -c 'ls -d ${STORE}/*/_js_ || rm -rf ${STORE}/*/streams'
+END
+systemctl daemon-reload`;
 
 export let cluster: ObservedCluster;
 let webhook: WebhookSink;
@@ -73,11 +90,14 @@ async function setUp(commit: string): Promise<void> {
     await must(node, `echo '${PAGE}' >/var/www/html/index.html`);
   };
   await Promise.all(NODES.map(install));
-  await initAndJoin([...cluster.machines.values()], { beforeJoin: CREATE_FENCE_DEVICE });
+  const beforeJoin = `${CREATE_FENCE_DEVICE} && ${EMPTY_STORE_AT_JOIN}`;
+  await initAndJoin([...cluster.machines.values()], { beforeJoin });
   await cluster.settled();
+  expect(await hasJoinedWithStream(cluster.machine("node1"))).toBe(false);
   // The manual's advice for an old server
   if (await hasOldServer("node1")) for (const node of NODES) await must(node, RESTART_BUS);
   await expect.poll(() => currentReplicas(cluster.machine("node1")), POLL).toBeGreaterThan(0);
+  await must("node1", `rm ${DROP_IN} && systemctl daemon-reload`);
   await cluster.settled();
   const hook = {
     name: "hook",

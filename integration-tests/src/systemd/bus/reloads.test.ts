@@ -18,6 +18,7 @@ import { CREATE_FENCE_DEVICE, initAndJoin } from "../machines/init-and-join.ts";
 import {
   archivedEvents,
   countCurrent,
+  hasJoinedWithStream,
   lostSubscriptions,
   serverVersion,
   streamClusterInfo,
@@ -56,6 +57,7 @@ describe.runIf(HAS_MACHINES)("the bus of five nodes", { timeout: LIMIT_MS }, () 
     await initAndJoin([...cluster.machines.values()], { beforeJoin: CREATE_FENCE_DEVICE });
     await cluster.settled();
     process.stdout.write(`nats-server ${await serverVersion(rack.machine("node1"))}\n`);
+    expect(await hasJoinedWithStream(rack.machine("node1"))).toBe(false);
     await expectIntactBus();
   });
 
