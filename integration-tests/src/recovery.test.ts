@@ -91,7 +91,8 @@ test("two of three nodes are lost for good: the third continues once both are co
   });
   measured("from the command to a new DC", performance.now() - beganMs);
   expect(recovered.stdout).toContain("node3 leads the new cluster test");
-  const { votes, nodes } = await cluster.status("node3");
+  // The policy-engine has restarted, and this client may reconnect later than the command's
+  const { votes, nodes } = await cluster.until("a reconnection", () => cluster.status("node3"));
   expect(votes).toEqual({ present: 1, expected: 1, needed: 1 });
   expect(nodes.filter(({ unclean }) => unclean).map(({ name }) => name)).toEqual([
     "node1",

@@ -77,6 +77,8 @@ function reasonOf({ code, details }: ServiceError): string {
   if (code === status.DEADLINE_EXCEEDED)
     return `no answer${seconds === undefined ? " in time" : ` within ${Number(Number(seconds).toFixed(1))} s`}`;
   const [, connecting] = /Last error: (?:Error: )?(.*?)\.? Resolution note:/s.exec(details) ?? [];
+  // The failed attempt was that of another client, which shares the connection
+  if (connecting === "null") return "no connection: waiting to reconnect";
   if (connecting !== undefined) return `no connection: ${connecting}`;
   return `${status[code] ?? code}: ${details}`;
 }

@@ -7,6 +7,7 @@ import {
   type ClientReadableStream,
   type MethodDefinition,
   type ServiceDefinition,
+  credentials,
   makeClientConstructor,
   status,
 } from "@grpc/grpc-js";
@@ -305,4 +306,19 @@ test("a timeout of 35 days lets the call finish", async () => {
   const address = socket();
   await serve(address, { ask: (request) => sleep(50, request) });
   expect(await ask(client(address), "hi", 3_000_000_000)).toBe("hi");
+});
+
+test("a call explains its failure while a shared connection waits to reconnect", async () => {
+  const address = socket();
+  const options = { "grpc.initial_reconnect_backoff_ms": HOUR_MS };
+  const [first, second] = [1, 2].map(
+    () => new TestClient(address, credentials.createInsecure(), options),
+  );
+  cleanups.push(() => [first, second].forEach((client) => client.close()));
+  await expect(unaryCall(first, "ask", "", HOUR_MS)).rejects.toThrow("connect ENOENT");
+  await serve(address, {});
+  await expect(unaryCall(second, "ask", "", HOUR_MS)).rejects.toMatchObject({
+    code: "QUORATE_DISCONNECTED",
+    message: "ask: no connection: waiting to reconnect",
+  });
 });
