@@ -2,8 +2,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { nkeys } from "@nats-io/transport-node";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "@quorate/fixtures/free-ports";
 import { findNatsServer, runNatsServer } from "@quorate/fixtures/nats-server";
 import { createExternalNats } from "./external-nats.ts";
@@ -74,4 +75,26 @@ ${new TextDecoder().decode(user.getSeed())}
     await server.kill();
     rmSync(dir, { recursive: true });
   }
+});
+
+test("a publish fails when its connection closes, without waiting for the timeout", async () => {
+  const binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
+  const dir = mkdtempSync(join(tmpdir(), "quorate-other-nats-"));
+  const [port = 0] = await freePorts(1);
+  const [file, listen] = [join(dir, "server.conf"), `127.0.0.1:${port}`];
+  writeFileSync(file, `listen: "${listen}"\n`);
+  const server = await runNatsServer({ binary, file, dir, name: "plain", listen });
+  const nats = createExternalNats({ name: "t", servers: [server.url], isStored: false });
+  onTestFinished(async () => {
+    await nats.close();
+    await server.kill();
+    rmSync(dir, { recursive: true });
+  });
+  const message = { subject: "a", msgId: "1", payload: new Uint8Array(), timeoutMs: 20_000 };
+  await nats.publish(message);
+  process.kill(server.pid, "SIGSTOP");
+  const outcome = nats.publish(message).catch((error) => error);
+  await nextTurn();
+  await server.kill();
+  expect(await outcome).toMatchObject({ code: "QUORATE_DISCONNECTED" });
 });

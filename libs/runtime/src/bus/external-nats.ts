@@ -53,7 +53,7 @@ export function createExternalNats({
     const connection = await connected();
     const flaw = flawOf(subject, payload, connection.info?.max_payload);
     if (flaw !== null) throw new QuorateError("QUORATE_WIRE_INVALID", flaw);
-    const denied = denialOn(connection);
+    const watch = watchStatus(connection);
     try {
       if (isStored) {
         const { jetstream } = await import("@nats-io/jetstream");
@@ -64,15 +64,17 @@ export function createExternalNats({
         const named = headers();
         named.set("Nats-Msg-Id", msgId);
         connection.publish(subject, payload, { headers: named });
-        await connection.flush();
+        // The client never settles a flush whose connection closes
+        const isFlushed = await Promise.race([connection.flush().then(() => true), watch.ended]);
+        if (!isFlushed) throw new Error("the connection closed before the server confirmed");
         await nextTurn(); // let pending permission errors be delivered
       }
     } catch (error) {
-      if (denied.reason() === null) throw error;
+      if (watch.denial() === null) throw error;
     } finally {
-      denied.stop();
+      watch.stop();
     }
-    const reason = denied.reason();
+    const reason = watch.denial();
     if (reason !== null) throw new QuorateError("QUORATE_FORBIDDEN", reason);
   }
 
@@ -107,16 +109,18 @@ export function createExternalNats({
   };
 }
 
-interface Denial {
-  reason(): string | null;
+interface StatusWatch {
+  /** The last permission error, which the server reports asynchronously, not as a reply. */
+  denial(): string | null;
+  /** Resolves when the connection closes or the watch is stopped. */
+  readonly ended: Promise<void>;
   stop(): void;
 }
 
-/** Watches for permission errors, which the server reports asynchronously, not as a reply. */
-function denialOn(connection: NatsConnection): Denial {
+function watchStatus(connection: NatsConnection): StatusWatch {
   let reason: string | null = null;
   const status = connection.status();
-  void (async () => {
+  const ended = (async () => {
     for await (const event of status) {
       if (event.type !== "error" || !(event.error instanceof errors.PermissionViolationError))
         continue;
@@ -124,7 +128,11 @@ function denialOn(connection: NatsConnection): Denial {
     }
   })();
   const isStoppable = "stop" in status && typeof status.stop === "function";
-  return { reason: () => reason, stop: () => void (isStoppable && (status.stop as () => void)()) };
+  return {
+    denial: () => reason,
+    ended,
+    stop: () => void (isStoppable && (status.stop as () => void)()),
+  };
 }
 
 function errorOf(cause: unknown, subject: string): QuorateError {

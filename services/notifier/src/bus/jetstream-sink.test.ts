@@ -24,8 +24,8 @@ import { createJetStreamSink, eventMessage } from "./jetstream-sink.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-jetstream-sink-"));
 /**
- * After deleting its last stream, nats-server removes the empty directories in the background, which
- * can make the creation of the next stream fail. This stream keeps them from becoming empty.
+ * After deleting its last stream, nats-server removes the empty directories in the background,
+ * which can make the creation of the next stream fail. This stream keeps them from becoming empty.
  */
 const PERMANENT_STREAM = "PERMANENT";
 let server: NatsServerHandle;

@@ -134,8 +134,6 @@ test("resumes delivery after the server restarts", async () => {
   const own = createSink();
   await deliverTo(own);
   await server.kill();
-  // Wait for the connections to close. A message sent before that would wait for the whole timeout.
-  await expect.poll(() => reader.connected()).toBe(false);
   expect(await deliverTo(own)).toMatchObject({ kind: "failed" });
   await start();
   expect(await deliverTo(own)).toEqual({ kind: "delivered" });
