@@ -59,6 +59,8 @@ describe.runIf(HAS_MACHINES)("the bus of five nodes", { timeout: LIMIT_MS }, () 
     process.stdout.write(`nats-server ${await serverVersion(rack.machine("node1"))}\n`);
     expect(await hasJoinedWithStream(rack.machine("node1"))).toBe(false);
     await expectIntactBus();
+    const store = await rack.machine("node2").must("ls /var/lib/quorate-nats/");
+    expect(store.includes("jetstream.before-join")).toBe(round > 1);
   });
 
   test.each(ROUNDS)("is intact after key rotation %i", async (round) => {
@@ -100,14 +102,16 @@ async function warningsOn(node: string): Promise<readonly unknown[]> {
   return [...warnings, ...conditions.filter(({ severity }) => severity !== "info")];
 }
 
+/** The machines that will join keep their nats-server's store, as after the advice of `join`. */
 async function eraseCluster(): Promise<void> {
   await cluster.close();
   await onAll((machine) => machine.must("rm -f /etc/systemd/system/*.wants/quorate*"));
   await onAll((machine) => machine.powerCut());
   await onAll(async (machine) => {
     await machine.powerOn();
-    await machine.must("rm -rf /etc/quorate /var/lib/quorate* /var/lib/private/quorate*");
+    await machine.must("rm -rf /etc/quorate /var/lib/quorate");
   });
+  await rack.machine("node1").must("rm -rf /var/lib/quorate* /var/lib/private/quorate*");
 }
 
 async function onAll(work: (machine: SystemdMachine) => Promise<unknown>): Promise<void> {

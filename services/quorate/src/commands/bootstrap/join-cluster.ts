@@ -9,6 +9,7 @@ import { enterInTurn } from "./enter-in-turn.ts";
 import { runJoinPreflight } from "./join-preflight.ts";
 import { type ExistingNode, findNode, writeNodeFiles } from "./node-files.ts";
 import { chooseAddress, chooseName, readLinks } from "./node-identity.ts";
+import { setAsideBusStore } from "./set-aside-bus-store.ts";
 
 export interface JoinOptions {
   readonly token: string;
@@ -81,6 +82,10 @@ export async function joinCluster(cli: Cli, joining: Joining): Promise<Joined> {
     (nodes) => printProgress(`Waiting for the join of ${nodes}`),
   );
   const { clusterKey } = entry;
+  if (present === null) {
+    for (const path of await setAsideBusStore())
+      cli.environment.writeError(`Moved an old event store to ${path}\n`);
+  }
   await writeNodeFiles({ cluster, node, clusterKey, network: readNetwork(entry.network) });
   printProgress("Starting the services");
   await machine.startUnits({ witness, singleProcess: options.singleProcess === true });
