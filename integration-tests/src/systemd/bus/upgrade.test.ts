@@ -18,6 +18,9 @@ import {
 } from "./old-cluster.ts";
 import { OLD_BUS_RELEASE } from "./old-package.ts";
 
+const INVOCATION_ID = "$(systemctl show --value -p InvocationID quorate-nats-server)";
+const LOG_SINCE_START = `journalctl -o cat _SYSTEMD_INVOCATION_ID=${INVOCATION_ID}`;
+
 // Skipped without root or the release's commit
 describe.runIf(canInstall(OLD_BUS_RELEASE))("a cluster of 0.5.0", { timeout: LIMIT_MS }, () => {
   useOldCluster(OLD_BUS_RELEASE);
@@ -49,7 +52,14 @@ describe.runIf(canInstall(OLD_BUS_RELEASE))("a cluster of 0.5.0", { timeout: LIM
     for (const node of NODES) await must(node, ROLL_BACK);
     await expectAllEvents();
     for (const node of ["node1", "node2"]) await must(node, "systemctl stop quorate-nats-server");
-    for (const node of ["node3", "node1", "node2"]) await must(node, RESTART_BUS);
+    const majority = ["node3", "node2"];
+    for (const node of majority) await must(node, RESTART_BUS);
+    const logs = async (): Promise<string> =>
+      (await Promise.all(majority.map((node) => must(node, LOG_SINCE_START)))).join("\n");
+    await expect.poll(logs, POLL).toContain("new JetStream cluster metadata leader");
+    await expect.poll(logs, POLL).toContain("new stream leader");
+    await must("node1", "! systemctl is-active quorate-nats-server");
+    await must("node1", RESTART_BUS);
     for (const node of NODES) await expect.poll(() => hasOldServer(node), POLL).toBe(true);
     await expectAllEvents();
   });
