@@ -25,8 +25,8 @@ export async function setAsideBusStore(stores: readonly string[] = STORES): Prom
       await rename(path, target);
     } catch (error) {
       const advice = "move it away, and run the command again";
-      const message = `cannot set aside the old event store ${path} (${reasonOf(error)}): ${advice}`;
-      throw new CommandFailure(EXIT.cannotCreate, message);
+      const problem = `cannot set aside the old event store ${path} (${reasonOf(error)})`;
+      throw new CommandFailure(EXIT.cannotCreate, `${problem}: ${advice}`);
     }
     moved.push(target);
   }
