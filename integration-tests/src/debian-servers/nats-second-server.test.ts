@@ -1,4 +1,4 @@
-/** Runs Debian 13's nats-server through bin/quorate-bus-server while a second server joins it. */
+/** bin/quorate-bus-server keeps the replicas equal when a second nats-server joins or returns. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -38,13 +38,13 @@ async function makeServers() {
     writeFileSync(file, header + edit(settings));
     const child = spawn(LAUNCHER, [program, file, storeDir], { cwd: dir, detached: true });
     const exited = once(child, "exit");
-    const stop = async () => {
-      if (child.exitCode === null) process.kill(-child.pid!, "SIGTERM");
+    const stop = async (signal = "SIGTERM") => {
+      if (child.exitCode === null && child.signalCode === null) process.kill(-child.pid!, signal);
       await exited;
     };
     const server = { log: "", storeDir, stop };
     child.stderr.on("data", (text) => (server.log += text));
-    onTestFinished(stop);
+    onTestFinished(() => stop());
     await expect.poll(() => server.log, POLL).toContain("Server is ready");
     return server;
   }
@@ -84,7 +84,7 @@ async function makeServers() {
   const single = await start(0);
   await store(1, "2.0");
   await single.stop();
-  return { start, store, readReplicas };
+  return { bus, start, store, readReplicas };
 }
 
 test("both replicas start empty, and then keep their events", async () => {
@@ -141,4 +141,23 @@ test.each([
   await clustered.stop();
   await start(0, { header, edit });
   expect(globSync(join(clustered.storeDir, "**/_js_"))).toHaveLength(1);
+});
+
+test("a replica outlasts the empty snapshot that a full disk leaves", async () => {
+  const { bus, start, store, readReplicas } = await makeServers();
+  const startSecond = () => start(1, { peers: [0, 1] });
+  await start(0, { peers: [0, 1] });
+  const second = await startSecond();
+  await store(2, "3.0");
+  expect(await readReplicas()).toEqual([["3.0"], ["3.0"]]);
+  // An update moves the stream's assignment into a snapshot. Another stream's stays in the log.
+  await store(2, "4.0");
+  await vi.waitFor(() => ensureEventStream({ bus, cluster: "other", servers: 2 }), POLL);
+  await second.stop("SIGKILL");
+  const snapshots = globSync(join(second.storeDir, "**/_meta_/snapshots"));
+  writeFileSync(join(snapshots[0], "snap.99.999"), "");
+  await startSecond();
+  await store(2, "5.0");
+  const events = ["3.0", "4.0", "5.0"];
+  expect(await readReplicas()).toEqual([events, events]);
 });
