@@ -1,5 +1,5 @@
 /** Builds a JWT account user as `nsc` would. Source: NATS, "In depth JWT guide". */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
@@ -93,6 +93,10 @@ test("a publish fails when its connection closes, without waiting for the timeou
   const message = { subject: "a", msgId: "1", payload: new Uint8Array(), timeoutMs: 20_000 };
   await nats.publish(message);
   process.kill(server.pid, "SIGSTOP");
+  // The threads stop some time after the signal, and until then they could confirm the message
+  const threads = (): string[] => globSync(`/proc/${server.pid}/task/*/status`);
+  const isStopped = (status: string): boolean => readFileSync(status, "utf8").includes("(stopped)");
+  await expect.poll(() => threads().every(isStopped), { timeout: 20_000 }).toBe(true);
   const outcome = nats.publish(message).catch((error) => error);
   await nextTurn();
   await server.kill();
