@@ -142,6 +142,8 @@ export class ServiceSettings {
   }
 
   #logStart({ problems, savedPath, fallbackReasons }: Chosen): void {
+    // First, so that the status already has the problems when the log reports them
+    this.#recordProblems(fallbackReasons);
     for (const problem of problems) {
       this.log[isError(problem) ? "error" : "warn"]({}, problemText(problem));
     }
@@ -154,7 +156,6 @@ export class ServiceSettings {
       const advice = "correct it, check it with `quorate config verify`, and restart this service";
       this.log.error({}, `${file} CANNOT BE USED: this service continues with ${used}; ${advice}`);
     }
-    this.#recordProblems(fallbackReasons);
   }
 
   #recordProblems(problems: readonly string[]): void {
