@@ -12,6 +12,7 @@ const RELEASES = [
   { commit: "6ce7c0d3", version: "0.5.0" },
   { commit: "1c426f77", version: "0.6.0" },
   { commit: "05fe54b2", version: "0.7.0" },
+  { commit: "d37b3ed7", version: "0.8.0" },
 ];
 
 const SERVICES = ["membership", "policy-engine", "executor", "fencing-gateway", "notifier"];

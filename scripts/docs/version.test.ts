@@ -60,7 +60,7 @@ describe.runIf(HAS_DPKG)("the version of the Debian package", () => {
   // Releases 0.1.0 to 0.3.0 all had version 0.1.0 in package.json. So the first released Debian
   // package, that of 0.3.0, is numbered 0.1.0. The test also covers 0.2.0 and 0.3.0, because users
   // may have built packages with `--version`.
-  test.each(["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"])(
+  test.each(["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"])(
     "is an upgrade from %s",
     (from) => {
       expect(isUpgrade({ from, to: VERSION })).toBe(true);

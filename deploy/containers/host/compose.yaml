@@ -14,7 +14,7 @@ x-service: &service
 services:
   nats-server:
     <<: *service
-    image: quorate-nats-server:0.8.0
+    image: quorate-nats-server:0.9.0
     volumes:
       - .:/etc/quorate:ro
       - data:/var/lib/quorate
@@ -22,19 +22,19 @@ services:
       - bus:/var/lib/quorate-nats
   membership:
     <<: *service
-    image: quorate-membership:0.8.0
+    image: quorate-membership:0.9.0
   policy-engine:
     <<: *service
-    image: quorate-policy-engine:0.8.0
+    image: quorate-policy-engine:0.9.0
   fencing-gateway:
     <<: *service
-    image: quorate-fencing-gateway:0.8.0
+    image: quorate-fencing-gateway:0.9.0
   notifier:
     <<: *service
-    image: quorate-notifier:0.8.0
+    image: quorate-notifier:0.9.0
   executor:
     <<: *service
-    image: quorate-executor:0.8.0
+    image: quorate-executor:0.9.0
     pid: host # so that agents can find the processes that use a mount
     cap_add: [ NET_ADMIN, SYS_ADMIN ] # to manage addresses and mounts
     security_opt: [ "apparmor:unconfined" ] # Docker's default profile forbids mounts

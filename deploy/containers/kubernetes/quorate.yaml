@@ -24,7 +24,7 @@ spec:
       terminationGracePeriodSeconds: 600 # time for the node to leave the cluster
       containers:
         - name: quorate
-          image: quorate-agents:0.8.0
+          image: quorate-agents:0.9.0
           env:
             # Name the Quorate node after the machine, not the pod.
             - name: QUORATE_NODE

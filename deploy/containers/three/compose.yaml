@@ -1,6 +1,6 @@
 # Three nodes on one machine, to try Quorate: docs/recipes/containers.md
 x-node: &node
-  image: quorate:0.8.0
+  image: quorate:0.9.0
   restart: unless-stopped
   stop_grace_period: 2m # time for the node to leave the cluster
   cap_add: [ NET_ADMIN, SYS_NICE, IPC_LOCK ] # to manage IP addresses, and to stay responsive on a busy machine

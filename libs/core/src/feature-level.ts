@@ -5,7 +5,7 @@
  * its nodes support.
  *
  * Release 0.2.0 supports level 2, 0.3.0 level 4, 0.4.0 level 5, 0.5.0 level 6, 0.6.0 level 7,
- * 0.7.0 level 8, and 0.8.0 level 9.
+ * 0.7.0 level 8, 0.8.0 level 9, and 0.9.0 level 10.
  *
  * 1. The first release, 0.1.0.
  * 2. Snapshots: the log drops the entries that they cover, so a lagging node needs a snapshot. Also
@@ -40,13 +40,19 @@
  * 9. Every DC probes after maintenance, and fences no node for a rejected definition or for the
  *    resources that a stopped node has left running.
  *    Grants and holders have the file systems that they may mount.
+ * 10. The entry that raises the level, and every snapshot, is written so that 0.8.0 refuses it.
  */
 
 /**
  * The highest feature level that this version supports. Raise it whenever anything is added to the
  * replicated state, because nodes at the same level must have identical states.
  */
-export const FEATURE_LEVEL = 9;
+export const FEATURE_LEVEL = 10;
+/**
+ * The lowest feature level at which this version operates: that of the previous release. It reads
+ * stores of every level, but below this one it is no DC and fences no node.
+ */
+export const LOWEST_LEVEL = 9;
 /** The feature level that is assumed for a node that reports none. */
 export const FIRST_LEVEL = 1;
 export const SNAPSHOTS_LEVEL = 2;
