@@ -1,4 +1,4 @@
-/** Liveness signals between separate services, through files on a tmpfs (ADR 0050). */
+/** Liveness signals between separate services, through files on a tmpfs. */
 import { execFileSync } from "node:child_process";
 import { appendFileSync, existsSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Builds quorate-VERSION-1.x86_64.rpm, for the RHEL family and SUSE (docs/adr/0043-rpm.md). */
+/** Builds quorate-VERSION-1.x86_64.rpm, for the RHEL family and SUSE. */
 import { copyFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { BuildError, output, requireTools } from "./build-tools.ts";

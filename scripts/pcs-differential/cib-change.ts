@@ -1,7 +1,7 @@
 /**
  * Describes how a command changed a CIB, in a form that can be compared and stored. All
  * normalisation of the differential test is in this file, and is listed in
- * docs/internals/conformance.md.
+ * docs/internals/tests.md.
  */
 import { type XmlElement, child } from "@quorate/cib";
 

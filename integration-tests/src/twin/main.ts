@@ -1,6 +1,6 @@
 /**
  * `npm run compare -- twin [OPTION...]`: plays scenarios on a real Pacemaker and on an installed
- * Quorate, and compares what they do. docs/internals/twin.md has the options. Needs root.
+ * Quorate, and compares what they do. docs/internals/tests.md has the options. Needs root.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** The options of `npm run chaos`, `chaos:notify` and `endurance`: see docs/internals/chaos.md. */
+/** The options of `npm run chaos`, `chaos:notify` and `endurance`: see docs/internals/tests.md. */
 import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { resolve } from "node:path";

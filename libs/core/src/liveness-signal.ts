@@ -1,4 +1,4 @@
-/** The content of a local liveness signal. Source: docs/adr/0050-local-liveness.md. */
+/** The content of a local liveness signal. Source: docs/internals/choices.md. */
 export interface ServiceState {
   /** How long the service has been blocked on its disk, or 0. */
   readonly diskWaitMs: number;

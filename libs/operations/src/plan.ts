@@ -1,5 +1,5 @@
 /**
- * Turns intents into a change of the CIB. Every front end plans here (docs/adr/0038). Pure. The
+ * Turns intents into a change of the CIB. Every front end plans here. Pure. The
  * caller validates the result, and the cluster checks the caller's rights when it is stored.
  */
 import {

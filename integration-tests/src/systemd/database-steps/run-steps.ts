@@ -1,6 +1,6 @@
 /**
  * Takes a database recipe through seeded faults and moves, while a client commits. Nobody repairs
- * or cleans up anything. docs/internals/contributing.md lists the variables.
+ * or cleans up anything. docs/internals/tests.md lists the variables.
  */
 import { Prng, reasonOf } from "@quorate/core";
 import { afterAll, beforeAll, describe, test } from "vitest";

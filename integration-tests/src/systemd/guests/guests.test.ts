@@ -1,6 +1,6 @@
 /**
  * Types docs/recipes/virtual-machines.md on three hypervisors, and takes their guests through 30
- * seeded steps. docs/internals/contributing.md lists the variables.
+ * seeded steps. docs/internals/tests.md lists the variables.
  */
 import { Prng, reasonOf } from "@quorate/core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

@@ -1,5 +1,5 @@
 /**
- * The failure matrix on three machines. docs/internals/contributing.md says how to select cases.
+ * The failure matrix on three machines. docs/internals/tests.md says how to select cases.
  */
 import { describe } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";

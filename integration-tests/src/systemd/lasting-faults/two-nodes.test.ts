@@ -1,4 +1,4 @@
-/** The failure matrix on two machines. docs/internals/contributing.md says how to select cases. */
+/** The failure matrix on two machines. docs/internals/tests.md says how to select cases. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { RACE_DELAY_MS } from "@quorate/policy-engine";
 import { describe, expect, test } from "vitest";

@@ -3,7 +3,7 @@
  * no references, text, comments or declarations except the XML declaration. For any other document,
  * whether ill-formed or just unusual, the fast parser returns null and the full parser takes over.
  * A tree from the fast parser always equals the full parser's tree (the tests compare both).
- * Source: ADR 0015.
+ * Source: docs/internals/choices.md.
  */
 import type { Place } from "@quorate/core";
 import type { XmlElement } from "../types.ts";

@@ -1,6 +1,6 @@
 /**
  * A Perl program that runs a command in a mount namespace in which no change to a file lasts. It
- * guards against careless agents, not hostile ones. Source: docs/adr/0039-one-set-of-checks.md.
+ * guards against careless agents, not hostile ones. Source: docs/internals/choices.md.
  *
  * Arguments: the numbers of four system calls, the files that did not fit in an earlier attempt
  * (one per line), then the command. Before the command starts, the program prints

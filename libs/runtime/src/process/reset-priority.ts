@@ -1,7 +1,7 @@
 /**
  * Takes this service's raised priority and its protection from the OOM killer away from a child.
  * A daemon that kept them could starve the cluster, or use up the memory without being killed.
- * Source: docs/adr/0017-urgency.md.
+ * Source: docs/internals/choices.md.
  */
 import { readFileSync, readlinkSync, writeFileSync } from "node:fs";
 import { getPriority, setPriority } from "node:os";

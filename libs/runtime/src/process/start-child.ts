@@ -1,7 +1,7 @@
 /**
  * Starts a child in its own session, with descriptors 0, 1 and 2 only, as pipes, and with the limit
  * on open files that this process was started with. Node.js alone would give it sockets, which
- * cannot be opened as /dev/stdin, its own raised limit, and the stores. Source: ADR 0020.
+ * cannot be opened as /dev/stdin, its own raised limit, and the stores.
  */
 import { PassThrough, type Writable } from "node:stream";
 import { deferred } from "../time/deferred.ts";

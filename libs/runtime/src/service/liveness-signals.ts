@@ -1,7 +1,7 @@
 /**
  * Lets the services of a node signal that they are alive, without waking each other. Each service
  * overwrites its own record, which one other service polls. Threads keep the records in shared
- * memory, and processes in liveness-files.ts. Source: docs/adr/0050-local-liveness.md.
+ * memory, and processes in liveness-files.ts. Source: docs/internals/choices.md.
  */
 import type { PolledSignal, ServiceState } from "@quorate/core";
 

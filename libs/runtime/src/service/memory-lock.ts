@@ -4,7 +4,7 @@
  *
  * Only mapped programs and libraries are locked, and only the pages that were used, so the resident
  * size does not grow. The heap must not be locked: V8 aborts when madvise(MADV_DONTNEED) fails, as
- * it does on locked pages. Source: mlock(2), docs/adr/0017-urgency.md.
+ * it does on locked pages. Source: mlock(2), docs/internals/choices.md.
  */
 import { readFileSync } from "node:fs";
 import { getSystemErrorName } from "node:util";

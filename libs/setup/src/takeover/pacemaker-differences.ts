@@ -1,6 +1,6 @@
 /**
  * The deliberate differences from a running Pacemaker. docs/reference/pacemaker-differences.md
- * gives the reasons, and the twin (docs/internals/twin.md) fails on any difference that is not
+ * gives the reasons, and the twin (docs/internals/tests.md) fails on any difference that is not
  * listed here.
  */
 import { type Cib, child, serializeXml } from "@quorate/cib";

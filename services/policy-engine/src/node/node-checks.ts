@@ -1,7 +1,7 @@
 /**
  * Runs this node's check of itself, on request and at a slow rate, and keeps the result. Every
  * report that says whether a failover would work reads it from here.
- * See docs/adr/0039-one-set-of-checks.md.
+ * See docs/internals/choices.md.
  */
 import { createHash } from "node:crypto";
 import { type Cib, type XmlElement, child, epochText, secretValues } from "@quorate/cib";

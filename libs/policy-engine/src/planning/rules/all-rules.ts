@@ -1,4 +1,4 @@
-/** The planner's rules. docs/architecture.md shows the same lists, and a test keeps them equal. */
+/** The rules of the planner. Each is explained where it is defined. */
 import { pinsWithoutProvider } from "./absent-providers.ts";
 import {
   awaitLostEnds,
