@@ -12,6 +12,7 @@ const NODE = ["node", "--conditions=@quorate/source", "--disable-warning=Experim
 const REFERENCE_TESTS = [
   "scripts/docs/reference.test.ts",
   "services/policy-engine/src/metrics/metrics.test.ts",
+  "services/quorate/src/compat/pacemaker/manual.test.ts",
 ];
 
 const tool = (summary, ...args) => ({ summary, command: [...NODE, ...args] });
@@ -85,10 +86,10 @@ export const TOOLS = {
     ),
   },
   docs: {
-    commands: tool("the help of all commands", "scripts/docs/commands-page.ts"),
+    commands: tool("the index of commands", "scripts/docs/commands-page.ts"),
     events: tool("the events", "scripts/docs/events-page.ts"),
     reference: {
-      summary: "errors, metrics, properties and settings",
+      summary: "conditions, errors, metrics, properties, settings and tools",
       command: ["vitest", "run", ...REFERENCE_TESTS, "--update"],
     },
     failures: tool("the failure matrix", "scripts/docs/failures-page.ts"),

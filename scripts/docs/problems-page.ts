@@ -5,8 +5,8 @@ const INTRODUCTION = `<!-- Generated from libs/health/src/catalogue.ts by \`npm 
 
 # Conditions
 
-These are the conditions that [\`quorate health\`](../health.md) lists, by kind and reason. Words in capitals, such as NODE,
-stand for a condition's subject and facts. A **problem** is a warning or a critical condition that the cluster has recorded.
+These are the conditions that [\`quorate health\`](../health.md) lists, by kind and reason. It prints each with its remedy.
+Words in capitals, such as NODE, stand for a condition's subject and facts. A **problem** is a warning or a critical condition that the cluster has recorded.
 
 A condition is recorded once it has lasted for 3 s, or for the delay in the table. The event \`cluster.problem\` is raised when
 a problem begins or gets worse, and \`cluster.problem-ended\` when it is over or accepted. An intermittent problem remains a
@@ -34,7 +34,7 @@ export function problemsPage(): string {
     const rows = [...CATALOGUE].flatMap(([name, entry]) =>
       entry.scope === scope ? rowOf(name) : [],
     );
-    return `## ${head}\n\n| condition | severity | meaning | remedy |\n|---|---|---|---|\n${rows.join("\n")}\n`;
+    return `## ${head}\n\n| condition | severity | meaning |\n|---|---|---|\n${rows.join("\n")}\n`;
   });
   return [INTRODUCTION, ...sections, DIRECT_ALARMS].join("\n");
 }
@@ -49,7 +49,7 @@ function rowOf(name: string): string {
     blocksWork,
     hasOwnEvents,
   } = CATALOGUE.get(name)!;
-  const { severity, summary, remedy, command } = findingNamed(name, {});
+  const { severity, summary } = findingNamed(name, {});
   const terms = [
     graceMs === undefined ? severity : `${severity} after ${durationText(graceMs)}`,
     delayMs > 3_000 && graceMs === undefined && `delay ${delayMs / 1_000} s`,
@@ -59,10 +59,7 @@ function rowOf(name: string): string {
     blocksWork && "rolling work waits",
     hasOwnEvents && "no `cluster.problem`",
   ];
-  // Markdown would take the XML in a remedy for an HTML tag, and hide it
-  const text = remedy.replaceAll("<", "\\<");
-  const fix = remedy === "" || remedy === "ADVICE" ? command && `\`${command}\`` : text;
-  return `| \`${name}\` | ${terms.filter(Boolean).join("; ")} | ${about ?? summary} | ${fix ?? ""} |`;
+  return `| \`${name}\` | ${terms.filter(Boolean).join("; ")} | ${about ?? summary} |`;
 }
 
 function durationText(ms: number): string {

@@ -19,7 +19,10 @@ export function writeManPages({ projectDir, dist }) {
     if (root === null) throw new Error(`${name} has no meta-data`);
     writeFileSync(join(folder, `ocf_quorate_${name}.7`), agentPage(name, root, version));
   }
-  const reference = readFileSync(join(projectDir, "docs", "reference", "commands.md"), "utf8");
+  const reference = output(process.execPath, [
+    "--conditions=@quorate/source",
+    join(projectDir, "scripts", "docs", "command-help.ts"),
+  ]);
   writeFileSync(join(folder, "quorate.1"), commandPage(reference, version));
   writeFileSync(join(folder, "quorate-node.1"), nodePage(version));
 }

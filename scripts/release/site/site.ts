@@ -3,7 +3,7 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { output } from "../../package/build-tools.ts";
 import { condaEnvironment } from "../../package/conda-environment.ts";
-import { read, write } from "../../package/package-tree.ts";
+import { PROJECT_DIR, read, write } from "../../package/package-tree.ts";
 import { MANUAL_DIR } from "../layout.ts";
 import type { Release } from "../packages.ts";
 import { downloadsPage } from "./downloads-page.ts";
@@ -11,6 +11,8 @@ import { DOWNLOADS_PAGE, navigation } from "./navigation.ts";
 import { collectFiles } from "./pages.ts";
 
 const MDBOOK = "mdbook=0.5.2";
+const COMMANDS_PAGE = "docs/reference/commands.md";
+const COMMAND_HELP = ["--conditions=@quorate/source", "scripts/docs/command-help.ts"];
 const REDIRECT = `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
@@ -28,6 +30,7 @@ export function writeSite(release: Release): void {
   cpSync(join(import.meta.dirname, "book"), book, { recursive: true });
   write(join(book, "theme/favicon.svg"), read("services/console/web/icon.svg"));
   const files = collectFiles(url);
+  files.set(COMMANDS_PAGE, output(process.execPath, COMMAND_HELP, { cwd: PROJECT_DIR }));
   files.set(DOWNLOADS_PAGE, downloadsPage(release));
   files.set("SUMMARY.md", navigation(files));
   for (const [path, content] of files) write(join(book, "src", path), content);
