@@ -87,7 +87,6 @@ export { compareRows, evaluatePreflight } from "./preflight/evaluate-preflight.t
 export type { PreflightRow } from "./preflight/evaluate-preflight.ts";
 export { elapsedText } from "./preflight/check-machines.ts";
 export { isFailedStart } from "./preflight/check-starts.ts";
-export { groupBy } from "./preflight/lists.ts";
 export { closedPorts, closedPortsText, listenersOf, parseZones } from "./preflight/firewalld.ts";
 export type { ClosedPorts, Listener, NodeAddresses } from "./preflight/firewalld.ts";
 export { mayRunOn } from "./preflight/allowed-nodes.ts";

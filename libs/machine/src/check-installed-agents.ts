@@ -11,7 +11,7 @@ import {
   missingProgram,
   parseMetaData,
 } from "@quorate/ocf";
-import { type AgentNeed, type Fact, type NodeFacts, groupBy } from "@quorate/health";
+import type { AgentNeed, Fact, NodeFacts } from "@quorate/health";
 import { type Validate, agentValidator } from "./agent-validator.ts";
 import {
   AGENT_FILE,
@@ -53,9 +53,9 @@ export async function agentFacts(
   const answers = await inspector.each(asked, async (need) => {
     return { agent: need.name, missing: await missingFor(inspector, need, validate) };
   });
-  return [...groupBy(answers, ({ agent }) => agent)].map(([agent, own]) => {
+  return [...Map.groupBy(answers, ({ agent }) => agent)].map(([agent, own]) => {
     const programs = new Map(own.flatMap((one) => one.missing ?? []).map((one) => [one.name, one]));
-    return { agent, isThere: own[0].missing !== null, missing: [...programs.values()] };
+    return { agent, isThere: own[0]!.missing !== null, missing: [...programs.values()] };
   });
 }
 

@@ -9,7 +9,6 @@
 import type { XmlElement } from "@quorate/cib";
 import { parseIntervalMs } from "@quorate/cib";
 import type { Prng } from "@quorate/core";
-import { groupedBy } from "../src/model/group-by.ts";
 
 /**
  * The parts of a CIB whose order is irrelevant. `kinds` means sibling elements with different
@@ -91,7 +90,7 @@ function interleave(elements: readonly XmlElement[], prng: Prng): XmlElement[] {
   const kindOf = ({ name }: XmlElement): string =>
     /^(?:primitive|group|clone|master|bundle|template)$/.test(name) ? "resource" : name;
   const queues = new Map(
-    [...groupedBy(elements, kindOf)].map(([kind, items]) => [kind, items.values()]),
+    [...Map.groupBy(elements, kindOf)].map(([kind, items]) => [kind, items.values()]),
   );
   return shuffle(elements.map(kindOf), prng).map((kind) => queues.get(kind)!.next().value!);
 }

@@ -4,7 +4,6 @@ export { thresholdReached } from "./assign/initial-scores.ts";
 export { asDependent } from "./constraints/effective-colocations.ts";
 export { ORDER, type StoredOrdering } from "./model/action.ts";
 export { type AssumedAttribute, type Cluster } from "./model/cluster.ts";
-export { groupedBy } from "./model/group-by.ts";
 export { isAvailable } from "./model/node.ts";
 export {
   cloneOf,

@@ -6,7 +6,6 @@ import { type Cib, attribute, child, configurationOf, withChildren } from "@quor
 import { applyLocations } from "./constraints/location.ts";
 import { readConstraints } from "./constraints/read-constraints.ts";
 import type { Cluster } from "./model/cluster.ts";
-import { groupedBy } from "./model/group-by.ts";
 import { DISCOVERY } from "./model/score-table.ts";
 import { INFINITY } from "./model/score.ts";
 import type { Resource } from "./model/working-types.ts";
@@ -65,7 +64,7 @@ function linksOf({ configId, parent, thisWith }: Resource): readonly Link[] {
 
 /** A resource is visited again only when it has lost a node, which bounds the work. */
 function narrowToPrimaries(nodes: Map<string, readonly string[]>, links: readonly Link[]): void {
-  const linksTo = groupedBy(links, ({ primary }) => primary);
+  const linksTo = Map.groupBy(links, ({ primary }) => primary);
   const open = [...nodes.keys()];
   for (let id = open.pop(); id !== undefined; id = open.pop()) {
     const permitted = new Set(nodes.get(id));
@@ -88,7 +87,10 @@ function tiesOf(
     ...links.filter(({ ties }) => ties).map(({ dependent, primary }) => [dependent, primary]),
     ...[...nodes].flatMap(([id, names]) => (names.length === 1 ? [[id, `node ${names[0]}`]] : [])),
   ];
-  const neighbours = groupedBy([...pairs, ...pairs.map((pair) => pair.toReversed())], ([id]) => id);
+  const neighbours = Map.groupBy(
+    [...pairs, ...pairs.map((pair) => pair.toReversed())],
+    ([id]) => id,
+  );
   const ties = new Map<string, string>();
   for (const first of nodes.keys()) {
     const open = [first];

@@ -1,7 +1,6 @@
 /** Computes the stop that a resource would get on a node, although a decision has none there. */
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Action } from "@quorate/transition";
-import { groupedBy } from "./model/group-by.ts";
 import { displayId } from "./model/resource.ts";
 import { unplannedAction } from "./report/graph.ts";
 import { workingStateOf } from "./report/working-state.ts";
@@ -23,7 +22,7 @@ export function unplannedStops(
 ): (resource: ResourceId, node: NodeName, task?: string) => UnplannedStop | null {
   const cluster = workingStateOf(decision);
   const primitives = cluster.allResources.filter(({ kind }) => kind === "primitive");
-  const byId = groupedBy(primitives, displayId);
+  const byId = Map.groupBy(primitives, displayId);
   return (id, name, task = "stop") => {
     const node = cluster.nodes.find((one) => one.name === name);
     const instances = byId.get(id) ?? [];

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { deferred, openStore, systemClock, systemTimers } from "@quorate/runtime";
+import { openStore, systemClock, systemTimers } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createDiskProbe } from "./disk-probe.ts";
 
@@ -46,7 +46,7 @@ test.each(["ro", "abort"])("a disk that was remounted with %s is in doubt", asyn
 });
 
 test("a frozen disk is in doubt", async () => {
-  const { promise: doubt, resolve } = deferred<string>();
+  const { promise: doubt, resolve } = Promise.withResolvers<string>();
   const timers = systemTimers(systemClock);
   shell("fsfreeze --freeze disk");
   const probing = createDiskProbe({ directory, timers, onDoubt: () => resolve("doubt") })();

@@ -8,7 +8,7 @@ import {
   type Operation,
   createExecutorCore,
 } from "@quorate/executor";
-import { deferred, openStore, parseConfig, silentLogger, systemClock } from "@quorate/runtime";
+import { openStore, parseConfig, silentLogger, systemClock } from "@quorate/runtime";
 import { expect, test } from "vitest";
 import { settled } from "./agents/agent-run.ts";
 import { hostExecutor } from "./run-executor-loop.ts";
@@ -180,7 +180,7 @@ test("scans the process list only once for all leftover agents after a restart",
   );
   const folder = mkdtempSync(join(tmpdir(), "quorate-loop-"));
   const store = openStore(join(folder, "store"));
-  const { promise: allGone, resolve } = deferred<void>();
+  const { promise: allGone, resolve } = Promise.withResolvers<void>();
   let left = leftovers.length;
   const step = ({ kind }: { kind: string }): ExecutorEffect[] => {
     if (kind === "gone" && (left -= 1) === 0) resolve();

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createExecutorCore } from "@quorate/executor";
-import { deferred, silentLogger, systemClock } from "@quorate/runtime";
+import { silentLogger, systemClock } from "@quorate/runtime";
 import { expect, onTestFinished, test } from "vitest";
 import { hostExecutor } from "./run-executor-loop.ts";
 
@@ -45,7 +45,9 @@ test.each([PING, CLAIM])("$kind is not answered before a write has succeeded", a
   const agent = spawn("sleep", ["60"], { detached: true, stdio: "ignore" });
   onTestFinished(() => void agent.kill());
   const killed = once(agent, "exit");
-  const [restored, writing, written, answered] = Array.from({ length: 4 }, () => deferred());
+  const [restored, writing, written, answered] = Array.from({ length: 4 }, () =>
+    Promise.withResolvers(),
+  );
   const host = hostExecutor({
     core: coreOf("new", recordsOfRun(agent.pid)),
     store: {

@@ -10,7 +10,7 @@ import {
   makeCib,
   resourcesOf,
 } from "@quorate/cib";
-import { type PermittedNodes, groupedBy, permittedNodes, readState } from "@quorate/scheduler";
+import { type PermittedNodes, permittedNodes, readState } from "@quorate/scheduler";
 import type { ChangeConflict } from "../change-conflict.ts";
 import { type Mount, configuredMounts } from "./configured-mounts.ts";
 import { type Conflict, conflictText } from "./conflict-text.ts";
@@ -53,7 +53,7 @@ function contestedMounts({ before, after }: DocumentPair, nowMs: number): Versio
   if (next.length === 0) return null;
   const old = configuredMounts(before);
   const contested = new Set<string>();
-  for (const [key, mounts] of groupedBy([...old, ...next], ({ disk }) => disk.key))
+  for (const [key, mounts] of Map.groupBy([...old, ...next], ({ disk }) => disk.key))
     if (mounts.some((one) => one.id !== mounts[0]!.id || isClonedDisk(one))) contested.add(key);
   if (contested.size === 0) return null;
   const placed = (root: XmlElement, all: readonly Mount[]): readonly PlacedMount[] => {

@@ -1,6 +1,5 @@
 /** Reports the resources that a node found it could not start. */
 import { type Fault, error, note } from "./fault.ts";
-import { groupBy } from "./lists.ts";
 import type { Fact } from "./node-facts.ts";
 import type { Site } from "./preflight-input.ts";
 
@@ -22,7 +21,7 @@ export function isFailedStart({ outcome }: Fact<"starts">): boolean {
 export function judgedStarts({ workers }: Site): readonly JudgedStart[] {
   const all = workers.flatMap(({ node, starts }) => starts.map((start) => ({ ...start, node })));
   const active = all.filter(({ outcome }) => outcome === "running");
-  const running = groupBy(active, ({ resource }) => resource);
+  const running = Map.groupBy(active, ({ resource }) => resource);
   return all.flatMap((start): JudgedStart | [] => {
     const { outcome, resource, detail } = start;
     if (outcome === "running") return [];

@@ -6,7 +6,6 @@ import type { Finding } from "../condition.ts";
 import { judgedStarts } from "./check-starts.ts";
 import { faultsOf } from "./checks.ts";
 import { guestFindings } from "./guest-findings.ts";
-import { groupBy } from "./lists.ts";
 import type { Fact } from "./node-facts.ts";
 import { type PreflightInput, siteOf } from "./preflight-input.ts";
 import { pvfs2Warnings } from "./pvfs2-warnings.ts";
@@ -76,16 +75,16 @@ export function failoverFindings(input: PreflightInput, nowMs: number): Failover
   return {
     lacks: faults("prevents"),
     fenceFaults: faults("disables"),
-    handlerFaults: [...groupBy(handlers, (one) => `${one.node} ${one.resource}`).values()].map(
-      ([tool]) => ({
+    handlerFaults: [...Map.groupBy(handlers, (one) => `${one.node} ${one.resource}`).values()]
+      .map((same) => same[0]!)
+      .map((tool) => ({
         node: tool.node,
         resources: [tool.resource],
         cause: `DRBD's fence handler needs ${toolText(tool)}`,
         remedy: toolRemedy(tool),
         isFatal: false,
         atMs: checkedAtMs(tool.node),
-      }),
-    ),
+      })),
     setupFindings: [
       ...setupFindings(site.needs.agents, site.workers),
       ...guestFindings(site.needs.agents, site.workers),

@@ -1,7 +1,7 @@
 /** Judges the hosts of virtual machines. See docs/recipes/virtual-machines.md. Pure. */
 import type { Finding } from "../condition.ts";
 import { finding } from "../finding.ts";
-import { groupBy, listed, nodesText } from "./lists.ts";
+import { listed, nodesText } from "./lists.ts";
 import type { Fact, NodeFacts } from "./node-facts.ts";
 import type { AgentNeed } from "./resource-needs.ts";
 
@@ -24,7 +24,7 @@ export function guestFindings(
   hosts: readonly Host[],
 ): readonly Finding[] {
   const all = hosts.flatMap(({ node, guests }) => guests.map((one) => ({ ...one, node })));
-  const byResource = groupBy(all, ({ resource }) => resource);
+  const byResource = Map.groupBy(all, ({ resource }) => resource);
   const found = needs.flatMap(({ resource, name, hasRules }) => {
     const same = byResource.get(resource) ?? [];
     return [
@@ -44,20 +44,20 @@ function pathFindings(all: readonly HostedGuest[], hosts: readonly Host[]): read
   const paths = all
     .flatMap(({ node, unreachable }) => unreachable.map((one) => ({ ...one, source: node })))
     .filter(({ target }) => hosts.some(({ node }) => node === target));
-  return [...groupBy(paths, ({ target }) => target)].map(([node, same]) => {
+  return [...Map.groupBy(paths, ({ target }) => target)].map(([node, same]) => {
     const sources = listed([...new Set(same.map(({ source }) => source))]);
-    return finding("guest-migration", { node, sources, cause: same[0].cause });
+    return finding("guest-migration", { node, sources, cause: same[0]!.cause });
   });
 }
 
 function* mismatchFindings(resource: string, same: readonly HostedGuest[]): Iterable<Finding> {
   const read = same.filter(({ parts }) => parts.length > 0);
-  const byName = groupBy(
+  const byName = Map.groupBy(
     read.flatMap(({ parts }) => parts),
     ({ name }) => name,
   );
   const differing = [...byName]
-    .filter(([, parts]) => parts.some(({ digest }) => digest !== parts[0].digest))
+    .filter(([, parts]) => parts.some(({ digest }) => digest !== parts[0]!.digest))
     .map(([name]) => name);
   if (differing.length === 0) return;
   const sides = sidesOf(read, ({ parts }) => JSON.stringify(parts));
@@ -75,7 +75,7 @@ function sidesOf(
   guests: readonly HostedGuest[],
   keyOf: (guest: HostedGuest) => string,
 ): { readonly nodes: string; readonly others: string } {
-  const groups = [...groupBy(guests, keyOf).values()].toSorted((a, b) => b.length - a.length);
+  const groups = [...Map.groupBy(guests, keyOf).values()].toSorted((a, b) => b.length - a.length);
   return { nodes: nodesText(groups.slice(1).flat()), others: nodesText(groups[0] ?? []) };
 }
 

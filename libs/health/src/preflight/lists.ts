@@ -1,17 +1,4 @@
-/** Groups and lists the entries of reports. Each function keeps the order of first appearance. */
-
-export function groupBy<T>(
-  items: Iterable<T>,
-  keyOf: (item: T) => string,
-): Map<string, [T, ...T[]]> {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
-}
+/** Lists the entries of reports in a sentence, in their given order. */
 
 /** Joins names as in `node1, node2 and node3`. */
 export function listed(names: readonly string[]): string {

@@ -3,7 +3,7 @@ import { isSameNode } from "@quorate/core";
 import type { Finding } from "../condition.ts";
 import { finding } from "../finding.ts";
 import { mayRunOn } from "./allowed-nodes.ts";
-import { groupBy, nodesText } from "./lists.ts";
+import { nodesText } from "./lists.ts";
 import type { NodeFacts } from "./node-facts.ts";
 import type { AgentNeed } from "./resource-needs.ts";
 
@@ -16,7 +16,7 @@ export function lustreFindings(
 ): readonly Finding[] {
   const targets = needs.filter(({ name }) => name === "ocf:lustre:Lustre");
   if (targets.length === 0) return [];
-  const faults = groupBy(
+  const faults = Map.groupBy(
     machines.flatMap(({ node, lustreTargets }) => lustreTargets.map((one) => ({ ...one, node }))),
     ({ resource }) => resource,
   );

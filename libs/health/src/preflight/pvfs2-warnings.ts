@@ -1,5 +1,5 @@
 /** Merges what the nodes found in their PVFS2 configurations, and compares those. Pure. */
-import { groupBy, nodesText } from "./lists.ts";
+import { nodesText } from "./lists.ts";
 import type { NodeFacts } from "./node-facts.ts";
 
 type Machine = Pick<NodeFacts, "node" | "pvfs2Faults" | "pvfs2Layouts">;
@@ -10,7 +10,7 @@ export function pvfs2Warnings(machines: readonly Machine[]): readonly string[] {
   );
   return [
     ...differences(machines),
-    ...[...groupBy(faults, ({ text }) => text)].map(([text, same]) =>
+    ...[...Map.groupBy(faults, ({ text }) => text)].map(([text, same]) =>
       same.length === machines.length ? text : `on ${nodesText(same)}: ${text}`,
     ),
   ];
@@ -20,8 +20,8 @@ function differences(machines: readonly Machine[]): readonly string[] {
   const files = machines.flatMap(({ node, pvfs2Layouts }) =>
     pvfs2Layouts.map((file) => ({ ...file, node })),
   );
-  return [...groupBy(files, ({ path }) => path)].flatMap(([path, copies]) => {
-    const versions = [...groupBy(copies, ({ digest }) => digest).values()];
+  return [...Map.groupBy(files, ({ path }) => path)].flatMap(([path, copies]) => {
+    const versions = [...Map.groupBy(copies, ({ digest }) => digest).values()];
     if (versions.length === 1) return [];
     const places = versions.map((same) => `on ${nodesText(same)}`).join(" than ");
     return `${path} has other servers, paths or handles ${places}. Install the current file on every node`;

@@ -2,7 +2,7 @@
 import type { Finding } from "../condition.ts";
 import { finding } from "../finding.ts";
 import { mayRunOn } from "./allowed-nodes.ts";
-import { groupBy, listed, nodesText } from "./lists.ts";
+import { listed, nodesText } from "./lists.ts";
 import { lustreFindings } from "./lustre-findings.ts";
 import type { Fact, NodeFacts } from "./node-facts.ts";
 import type { AgentNeed } from "./resource-needs.ts";
@@ -15,7 +15,7 @@ export function setupFindings(
   needs: readonly AgentNeed[],
   machines: readonly SetupFacts[],
 ): readonly Finding[] {
-  const tools = groupBy(neededTools(needs, machines), ({ resource }) => resource);
+  const tools = Map.groupBy(neededTools(needs, machines), ({ resource }) => resource);
   return [
     ...[...tools.values()].map(toolFinding),
     ...nfsFindings(needs, machines),
@@ -56,7 +56,7 @@ export function nfsFindings(
       .filter((one) => needs.some((need) => need.resource === one.resource && mayRunOn(need, node)))
       .map((one) => ({ ...one, node })),
   );
-  return [...groupBy(servers, ({ resource }) => resource)].map(([resource, same]) => {
+  return [...Map.groupBy(servers, ({ resource }) => resource)].map(([resource, same]) => {
     const scripted = same.filter((one) => one.usesInitScript);
     if (scripted.length > 0)
       return finding("nfs-setup/init-script", { resource, nodes: nodesText(scripted) });
@@ -65,8 +65,8 @@ export function nfsFindings(
   });
 }
 
-function toolFinding(tools: readonly [NeededTool, ...NeededTool[]]): Finding {
-  const worst = tools.find(({ isThere }) => isThere) ?? tools[0];
+function toolFinding(tools: readonly NeededTool[]): Finding {
+  const worst = tools.find(({ isThere }) => isThere) ?? tools[0]!;
   const isHandler = tools.some(({ handlerOf }) => handlerOf !== null);
   return finding(isHandler ? "crm-tools-missing/drbd" : "crm-tools-missing/agent", {
     resource: worst.resource,

@@ -6,7 +6,6 @@ import {
   INFINITY,
   type Node,
   type Resource,
-  groupedBy,
   isAvailable,
   isFenceDevice,
   leavesOf,
@@ -27,7 +26,7 @@ export function* barredNodes(
   const bans = cluster.locations.filter(({ scores }) =>
     scores.some(({ score }) => score <= -INFINITY),
   );
-  for (const [id, locations] of groupedBy(bans, (one) => one.id)) {
+  for (const [id, locations] of Map.groupBy(bans, (one) => one.id)) {
     const constraint = locationNamed(cluster, id);
     const names = (constraint === undefined ? [] : measuredAttributes(cluster, constraint)).filter(
       (name) => !isRoleAttribute(cluster, name) && !name.startsWith("#health"),

@@ -12,7 +12,6 @@ import {
   blockedText,
   countsFailures,
   displayId,
-  groupedBy,
   isAvailable,
   isDrbdFenceConstraint,
   isFenceDevice,
@@ -40,7 +39,7 @@ export function judgeServices(decision: Decision): readonly Shortfall[] {
   const cluster = workingStateOf(decision);
   const stuckKeys = new Set(decision.stuckWarnings?.map(({ key }) => key));
   const found = [...shortfallsOf(cluster, stuckKeys)];
-  const lasting = groupedBy(
+  const lasting = Map.groupBy(
     found.filter(({ awaits }) => awaits?.isPlanned !== true),
     ({ resource }) => resource,
   );

@@ -7,7 +7,7 @@ import {
   descendants,
   memoized,
 } from "@quorate/cib";
-import { type Cluster, groupedBy } from "@quorate/scheduler";
+import type { Cluster } from "@quorate/scheduler";
 
 /** A rule on these attributes is only another way to name nodes. */
 const IDENTITIES: ReadonlySet<string> = new Set(["#uname", "#id", "#kind"]);
@@ -69,6 +69,6 @@ const indexOf = memoized((configuration) => {
   const locations = children(child(configuration, "constraints") ?? configuration, "rsc_location");
   return {
     byId: new Map(locations.map((one) => [one.attributes["id"], one])),
-    byResource: groupedBy(locations, ({ attributes }) => attributes["rsc"]),
+    byResource: Map.groupBy(locations, ({ attributes }) => attributes["rsc"]),
   };
 });

@@ -9,7 +9,6 @@ import {
   asDependent,
   cloneOf,
   displayId,
-  groupedBy,
   isFenceDevice,
   leavesOf,
   mayChange,
@@ -51,7 +50,7 @@ export function outagesOf(
   stuckKeys: ReadonlySet<string>,
 ): ReadonlyMap<Resource, Shortfall> {
   const leaves = leavesOfAll(cluster.resources).filter(({ orphan }) => !orphan);
-  const shared = [...groupedBy(leaves, ({ configId }) => configId).values()].flatMap(dutiesOf);
+  const shared = [...Map.groupBy(leaves, ({ configId }) => configId).values()].flatMap(dutiesOf);
   const open = [...shared, ...shared.flatMap(instanceDuties)].filter(
     ({ state }) => state !== "met",
   );
@@ -65,7 +64,7 @@ export function outagesOf(
       if (needs.get(duty)!.some((one) => intended.has(one))) intended.add(duty);
   }
   const outages = new Map<Resource, Shortfall>();
-  for (const [top, duties] of groupedBy(
+  for (const [top, duties] of Map.groupBy(
     open.filter(
       (duty) =>
         !intended.has(duty) && !isLeftAlone(cluster, duty) && !keepsServing(duty, stuckKeys),
@@ -148,12 +147,12 @@ function keepsServing({ task, instances }: Duty, stuckKeys: ReadonlySet<string>)
 
 /** Maps each duty to those that a mandatory order or colocation makes it depend on. */
 function needsAmong(cluster: Cluster, duties: readonly Duty[]): ReadonlyMap<Duty, readonly Duty[]> {
-  const byId = groupedBy(
+  const byId = Map.groupBy(
     duties,
     ({ instances, instanceId }) => instanceId ?? instances[0]!.configId,
   );
   const mandatory = cluster.stored.filter(({ flags }) => (flags & MANDATORY) !== 0);
-  const orderings = groupedBy(mandatory, (one) => one.nextResource ?? one.nextAction);
+  const orderings = Map.groupBy(mandatory, (one) => one.nextResource ?? one.nextAction);
   const within = (resource: Resource, task: string | null): readonly Duty[] =>
     leavesOf(resource).flatMap(
       ({ configId }) => byId.get(configId)?.find((one) => one.task === task) ?? [],

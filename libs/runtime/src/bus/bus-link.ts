@@ -3,7 +3,6 @@ import { connect as dialTcp } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type NatsConnection, connect, credsAuthenticator, errors } from "@nats-io/transport-node";
 import { QuorateError, reasonOf } from "@quorate/core";
-import { deferred } from "../time/deferred.ts";
 import { TimeLimit } from "../time/time-limit.ts";
 import { every } from "../time/timers.ts";
 
@@ -90,7 +89,7 @@ export function inboxPrefix(user: string | undefined): string {
  * with each server's error.
  */
 export function openFirst(servers: readonly string[], options: LinkOptions): Promise<Link> {
-  const { promise, resolve, reject } = deferred<Link>();
+  const { promise, resolve, reject } = Promise.withResolvers<Link>();
   const reasons: string[] = [];
   let next = 0;
   let failed = 0;
@@ -203,7 +202,7 @@ function urlOf(server: string): URL {
 
 /** Tests the TCP port first, because the NATS client leaks sockets that time out on connect. */
 function probeTcp(server: string): Promise<void> {
-  const { promise, resolve, reject } = deferred<undefined>();
+  const { promise, resolve, reject } = Promise.withResolvers<undefined>();
   const socket = dialTcp({ host: hostOf(server), port: Number(urlOf(server).port || 4222) });
   const timer = setTimeout(() => socket.destroy(new Error("no answer")), CONNECT_TIMEOUT_MS);
   socket.on("connect", () => {
@@ -217,7 +216,7 @@ function probeTcp(server: string): Promise<void> {
 
 /** Pings the server at the thread's shared wake-ups, until the connection is lost. */
 function pingUntilSilent(link: Link): Pick<Link, "lost" | "pingSoon"> {
-  const lost = deferred<string>();
+  const lost = Promise.withResolvers<string>();
   let stopExtra: (() => void) | null = null;
   let isWaiting = false;
   const ping = async (): Promise<void> => {
@@ -258,7 +257,7 @@ async function answersPing(link: Link): Promise<boolean> {
   );
   // If the whole machine is paused, the local server cannot answer either, so TimeLimit extends the
   // deadline after a pause.
-  const late = deferred<undefined>();
+  const late = Promise.withResolvers<undefined>();
   const onExpiry = (): void => late.resolve(undefined);
   const limit = new TimeLimit(PING_TIMEOUT_MS, { onExpiry, ref: false });
   await Promise.race([pong, late.promise]);

@@ -15,7 +15,6 @@ import {
   errors,
 } from "@nats-io/transport-node";
 import { QuorateError, assert, reasonOf } from "@quorate/core";
-import { deferred } from "../time/deferred.ts";
 import type { Logger } from "../logger.ts";
 import { every } from "../time/timers.ts";
 import { type Link, type LinkOptions, inboxPrefix, openFirst, openLink } from "./bus-link.ts";
@@ -411,7 +410,7 @@ class NatsBus implements Bus {
 
   async #joined(home: Link, away: Link): Promise<boolean> {
     const subject = createInbox(inboxPrefix(away.options.inbox ?? away.options.user));
-    const { promise, resolve } = deferred<boolean>();
+    const { promise, resolve } = Promise.withResolvers<boolean>();
     const echo = away.connection.subscribe(subject, { callback: () => resolve(true) });
     const publisher = setInterval(() => this.#send(home, subject, new Uint8Array()), 50);
     try {

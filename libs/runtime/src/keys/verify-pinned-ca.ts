@@ -7,7 +7,6 @@ import { isIP } from "node:net";
 import { connect } from "node:tls";
 import { QuorateError, reasonOf } from "@quorate/core";
 import { parseHostPort } from "@quorate/setup";
-import { deferred } from "../time/deferred.ts";
 import { pinOf } from "./derived-keys.ts";
 import { type Token, tokenPin } from "./token.ts";
 import { Timer } from "../time/long-timer.ts";
@@ -41,7 +40,7 @@ export async function pinnedAuthority(
 
 function certificateOf(address: string, timeoutMs: number): Promise<X509Certificate> {
   const { host, port } = parseHostPort(address);
-  const { promise, resolve, reject } = deferred<X509Certificate>();
+  const { promise, resolve, reject } = Promise.withResolvers<X509Certificate>();
   const fail = (code: "QUORATE_DISCONNECTED" | "QUORATE_TIMEOUT", why: string): void =>
     reject(new QuorateError(code, `${address}: ${why}`));
   const socket = connect({

@@ -3,7 +3,6 @@ import { spawn } from "node:child_process";
 import { closeSync, constants, openSync } from "node:fs";
 import type { Socket } from "node:net";
 import { getSystemErrorName } from "node:util";
-import { deferred } from "../time/deferred.ts";
 import {
   type ChildCommand,
   type ChildStreams,
@@ -32,7 +31,7 @@ export function startWrapped(child: ChildCommand): WrappedChild | null {
   if (wrapper === null) return null;
   const { pid, control } = wrapper;
   if (child.resetsPriority === true) resetPriority(pid);
-  const streams = deferred<ChildStreams | null>();
+  const streams = Promise.withResolvers<ChildStreams | null>();
   let received = "";
 
   function sendCommand(descriptors: readonly string[]): void {

@@ -8,7 +8,6 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { constants } from "node:os";
 import { PassThrough } from "node:stream";
 import { getSystemErrorName } from "node:util";
-import { deferred } from "../time/deferred.ts";
 import type { Logger } from "../logger.ts";
 import { SYSTEM_PATH, commandFields, findPerl, perlArguments } from "./perl-child-setup.ts";
 import { killGroup } from "./process-group.ts";
@@ -58,8 +57,8 @@ class Run implements Spawned {
   #unwanted = false;
 
   constructor() {
-    const exited = deferred<Exit>();
-    const started = deferred<number>();
+    const exited = Promise.withResolvers<Exit>();
+    const started = Promise.withResolvers<number>();
     this.exited = exited.promise;
     this.started = started.promise;
     this.#start = started.resolve;

@@ -4,7 +4,6 @@
  * cannot be opened as /dev/stdin, its own raised limit, and the stores.
  */
 import { PassThrough, type Writable } from "node:stream";
-import { deferred } from "../time/deferred.ts";
 import type { ChildCommand, ChildStreams, ForkedChild } from "./child.ts";
 import { startWrapped } from "./exec-wrapper.ts";
 import { killGroup } from "./process-group.ts";
@@ -21,7 +20,7 @@ export interface Child extends Spawned {
 /** Never throws: `exited` reports a failure to start. */
 export function startChild(command: ChildCommand): Child {
   const [stdin, stdout, stderr] = [new PassThrough(), new Output(), new Output()];
-  const started = deferred<number>();
+  const started = Promise.withResolvers<number>();
   let forked: ForkedChild | null = null;
   let isKilled = false;
 

@@ -3,7 +3,6 @@
  * even if a daemon that it left behind keeps stdout and stderr open.
  */
 import { setImmediate as nextRound } from "node:timers/promises";
-import { deferred } from "../time/deferred.ts";
 import { TimeLimit } from "../time/time-limit.ts";
 import { groupAlive, killGroup } from "./process-group.ts";
 import type { HangEvidence } from "./process-tree.ts";
@@ -115,7 +114,7 @@ const GROUP_GONE_MS = 5_000;
 const INSPECT_MS = 500;
 
 export function supervise(child: Spawned, options: RunOptions, startedAt: number): RunningProcess {
-  const { promise: unkillable, resolve: giveUp } = deferred<Exit>();
+  const { promise: unkillable, resolve: giveUp } = Promise.withResolvers<Exit>();
   let killTimer: Timer | null = null;
   let timedOut = false;
   const kill = (): void => {
@@ -124,7 +123,7 @@ export function supervise(child: Spawned, options: RunOptions, startedAt: number
   };
   const stdout = keepTail(child.stdout, options.outputLimit ?? OUTPUT_LENGTH_MAX);
   const stderr = keepTail(child.stderr, options.outputLimit ?? OUTPUT_LENGTH_MAX);
-  const { promise: lateStderr, resolve: endLate } = deferred<string>();
+  const { promise: lateStderr, resolve: endLate } = Promise.withResolvers<string>();
   let inspection: Promise<HangEvidence | null> | null = null;
   const cancelLimit = startLimit(options, () => {
     timedOut = true;
@@ -175,7 +174,7 @@ async function inspectBriefly(
   inspect: NonNullable<RunOptions["inspect"]>,
   group: number,
 ): Promise<HangEvidence | null> {
-  const { promise: tooLate, resolve } = deferred<null>();
+  const { promise: tooLate, resolve } = Promise.withResolvers<null>();
   const timer = new Timer(() => resolve(null), INSPECT_MS);
   try {
     return await Promise.race([inspect(group), tooLate]);

@@ -14,7 +14,6 @@ import {
 } from "@grpc/grpc-js";
 import { AssertionError, QuorateError, isQuorateError } from "@quorate/core";
 import type { TlsFiles } from "../bus/bus-link.ts";
-import { deferred } from "../time/deferred.ts";
 import type { Logger } from "../logger.ts";
 import { LOCAL_KEEPALIVE, rpcChannelOptions } from "./rpc-client.ts";
 import { type RpcGuard, guardServices } from "./rpc-guard.ts";
@@ -103,7 +102,7 @@ async function bind(
   if (unix) await removeStaleSocket(socketPath(address));
   const credentials =
     unix || tls === undefined ? ServerCredentials.createInsecure() : mutualTls(tls);
-  const { promise, resolve, reject } = deferred<number>();
+  const { promise, resolve, reject } = Promise.withResolvers<number>();
   server.bindAsync(address, credentials, (error, port) => {
     if (error === null) resolve(port);
     else reject(bindError(address, error));
@@ -146,7 +145,7 @@ const SERVED: ReadonlySet<string | undefined> = new Set(["EAGAIN", "EACCES", "EP
 
 /** True if a process is listening on this unix socket. */
 export async function socketAnswers(path: string): Promise<boolean> {
-  const { promise, resolve } = deferred<boolean>();
+  const { promise, resolve } = Promise.withResolvers<boolean>();
   const socket = dial(path, () => resolve(true));
   socket.on("error", ({ code }: NodeJS.ErrnoException) => resolve(SERVED.has(code)));
   const answers = await promise;

@@ -10,7 +10,6 @@ import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { QuorateError, reasonOf } from "@quorate/core";
 import { parseHostPort } from "@quorate/setup";
 import type { TlsFiles } from "../bus/bus-link.ts";
-import { deferred } from "../time/deferred.ts";
 import { pinOf } from "../keys/derived-keys.ts";
 import type { Logger } from "../logger.ts";
 import { rpcChannelOptions } from "./rpc-client.ts";
@@ -125,7 +124,7 @@ export async function serveTlsRpc(options: TlsRpcOptions): Promise<TlsRpcServer>
     (connection.isKnown ? known : unknownPeers).take(socket);
   });
 
-  const listening = deferred<void>();
+  const listening = Promise.withResolvers<void>();
   listener.once("error", (error) => listening.reject(listenError(address, error)));
   listener.listen(parseHostPort(address), () => listening.resolve());
   await listening.promise;

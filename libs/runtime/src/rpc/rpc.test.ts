@@ -13,7 +13,6 @@ import {
 } from "@grpc/grpc-js";
 import { AssertionError, QUORATE_ERRORS, QuorateError, type QuorateErrorCode } from "@quorate/core";
 import { afterAll, afterEach, expect, test } from "vitest";
-import { deferred } from "../time/deferred.ts";
 import { type Logger, silentLogger } from "../logger.ts";
 import { type UnaryMethod, createRpcClient, followStream, unaryCall } from "./rpc-client.ts";
 import {
@@ -202,7 +201,7 @@ test("an address that cannot be bound is QUORATE_CONFIG_INVALID", async () => {
 /** Starts a call that the server leaves unanswered until the test resolves `answer`. */
 async function pendingCall() {
   const address = socket();
-  const [begun, answer] = [deferred<void>(), deferred<string>()];
+  const [begun, answer] = [Promise.withResolvers<void>(), Promise.withResolvers<string>()];
   const server = await serve(address, {
     ask: () => {
       begun.resolve();

@@ -8,7 +8,6 @@ import { closeSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeSync 
 import { join } from "node:path";
 import { QuorateError } from "@quorate/core";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { deferred } from "../time/deferred.ts";
 import type { Logger } from "../logger.ts";
 import { spawnWithoutLeaks } from "../process/spawn-without-leaks.ts";
 import { socketAnswers } from "../rpc/rpc-server.ts";
@@ -96,7 +95,7 @@ export async function lockServices({
 
 /** Returns the index of a lock that another process holds, or null if all were acquired. */
 async function takeLocks(open: readonly number[]): Promise<number | null> {
-  const { promise, resolve, reject } = deferred<number | null>();
+  const { promise, resolve, reject } = Promise.withResolvers<number | null>();
   const numbers = open.map((_, at) => String(FIRST_FD + at));
   spawnWithoutLeaks("/bin/sh", ["-c", TAKE_ALL, "sh", ...numbers], {
     env: { PATH },

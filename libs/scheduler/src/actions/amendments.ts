@@ -4,7 +4,6 @@
  */
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Cluster } from "../model/cluster.ts";
-import { groupedBy } from "../model/group-by.ts";
 import { displayId, topOf } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import { INFINITY } from "../model/score.ts";
@@ -31,8 +30,8 @@ const PREFERENCE = 50_000;
 /** Call after the histories have been read. */
 export function applyAmendments(cluster: Cluster, amendments: readonly Amendment[]): void {
   if (amendments.length === 0) return;
-  const byId = groupedBy(cluster.allResources, displayId);
-  const byConfigId = groupedBy(cluster.allResources, ({ configId }) => configId);
+  const byId = Map.groupBy(cluster.allResources, displayId);
+  const byConfigId = Map.groupBy(cluster.allResources, ({ configId }) => configId);
   const named = ({ kind, resource }: Amendment): readonly Resource[] =>
     byId.get(resource) ?? (kind === "ban" ? byConfigId.get(resource) : undefined) ?? [];
   const pinned = new Map<Resource, readonly Node[]>();

@@ -5,7 +5,6 @@
 import { ORDER, setExtraMeta } from "../model/action.ts";
 import { isAddressedByHost } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
-import { groupedBy } from "../model/group-by.ts";
 import { isAvailable } from "../model/node.ts";
 import { mayChange } from "../model/resource.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
@@ -25,7 +24,7 @@ export const DEFINITION_CHANGE = "resource definition change";
 export const UNKNOWN_PARAMETERS = "resource definition unknown";
 
 export function planDefinitionChanges(cluster: Cluster, histories: readonly NodeHistory[]): void {
-  const ofNode = groupedBy(histories, ({ node }) => node),
+  const ofNode = Map.groupBy(histories, ({ node }) => node),
     alike = instancesByName(cluster),
     running = runningByNode(cluster);
   for (const node of cluster.nodes) {

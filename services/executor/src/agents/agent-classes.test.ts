@@ -15,7 +15,6 @@ import {
   ProgramAbsences,
   type RpcServer,
   type RunningProcess,
-  deferred,
   groupAlive,
   processStartTime,
   rpcHandler,
@@ -438,7 +437,7 @@ describe("class stonith", () => {
   });
 
   test("ends a cancelled monitor without waiting for the device", async () => {
-    const asked = deferred<void>();
+    const asked = Promise.withResolvers<void>();
     const gateway = await serveGateway(() => asked.resolve());
     const devices = createFenceDeviceRunner({ run: dir, node: "n1" });
     const what = operation("monitor", agent, { intervalMs: 10_000, timeoutMs: 3_600_000 });

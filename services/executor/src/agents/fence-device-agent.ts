@@ -7,13 +7,7 @@ import { isQuorateError } from "@quorate/core";
 import type { RunOutcome } from "@quorate/executor";
 import { type FenceDevice, readActionOptions } from "@quorate/fencing-gateway";
 import { OCF_EXIT } from "@quorate/ocf";
-import {
-  TimeLimit,
-  createLocalRpcClient,
-  deferred,
-  serviceAddress,
-  unaryCall,
-} from "@quorate/runtime";
+import { TimeLimit, createLocalRpcClient, serviceAddress, unaryCall } from "@quorate/runtime";
 import {
   FencingGatewayServiceClient,
   fenceReplyFromProto,
@@ -110,7 +104,7 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
       return settled({ status: "done", rc: OCF_EXIT.unimplemented, exitReason: "" });
     let wanted = true;
     // The check is read-only, so a cancelled run need not wait for the reply.
-    const { promise: unwanted, resolve: giveUp } = deferred<RunOutcome>();
+    const { promise: unwanted, resolve: giveUp } = Promise.withResolvers<RunOutcome>();
     const kill = (): void => {
       wanted = false;
       giveUp({ status: "error", rc: OCF_EXIT.error, exitReason: "" });

@@ -30,13 +30,7 @@ import {
   stopStep,
   unitOf,
 } from "@quorate/ocf";
-import {
-  type RunResult,
-  type RunningProcess,
-  TimeLimit,
-  deferred,
-  groupAlive,
-} from "@quorate/runtime";
+import { type RunResult, type RunningProcess, TimeLimit, groupAlive } from "@quorate/runtime";
 import { sleep } from "@quorate/runtime/timer";
 import {
   type AgentRun,
@@ -112,7 +106,7 @@ class UnitRun {
   readonly #limit: TimeLimit;
   readonly #observer: UnitObserver;
   /** Resolves when the operation is killed or its time is up. */
-  readonly #over = deferred<null>();
+  readonly #over = Promise.withResolvers<null>();
   #isOver = false;
   #process: RunningProcess | null = null;
   /** The result of the most recent `systemctl` call. */

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Operation, OperationResult } from "@quorate/executor";
-import { ProgramAbsences, deferred, silentLogger } from "@quorate/runtime";
+import { ProgramAbsences, silentLogger } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import type { AgentRun, AgentRunner } from "./agent-run.ts";
 import { awaitAgents, knownAgents } from "./wait-for-missing-agent.ts";
@@ -71,7 +71,7 @@ interface WatchedRun extends AgentRun {
 }
 
 function begin(given: Partial<Operation>): WatchedRun {
-  const { promise: retried, resolve } = deferred<void>();
+  const { promise: retried, resolve } = Promise.withResolvers<void>();
   let attempts = 0;
   const runner = makeRunner(() => {
     attempts += 1;

@@ -10,7 +10,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Operation, OperationResult } from "@quorate/executor";
 import { OCF_EXIT } from "@quorate/ocf";
-import { type Logger, ProgramAbsences, type Store, deferred } from "@quorate/runtime";
+import { type Logger, ProgramAbsences, type Store } from "@quorate/runtime";
 import type { AgentRun, AgentRunner, Ended, SpawnRequest } from "./agent-run.ts";
 
 const RETRY_MS = 250;
@@ -61,7 +61,7 @@ class Attempts {
   readonly #request: SpawnRequest;
   readonly #options: AwaitOptions;
   readonly #cancelled = new AbortController();
-  readonly #pid = deferred<number | null>();
+  readonly #pid = Promise.withResolvers<number | null>();
   #current: AgentRun;
   #isWaiting = false;
   #hasWaited = false;

@@ -1,4 +1,3 @@
-import { deferred } from "@quorate/runtime";
 import { expect, test } from "vitest";
 import {
   type AgentRun,
@@ -85,7 +84,7 @@ function slowStop(): SlowStop {
   const killed: string[] = [];
   const exits = new Map<string, (ended: Ended) => void>();
   const agent: AgentRunner = ({ operation: { task } }) => {
-    const { promise: ended, resolve } = deferred<Ended>();
+    const { promise: ended, resolve } = Promise.withResolvers<Ended>();
     exits.set(task, resolve);
     const pid = Promise.resolve(task === "stop" ? 200 : 100);
     return { pid, ended, kill: () => void killed.push(task) };

@@ -13,7 +13,6 @@ import {
   type Logger,
   TimeLimit,
   type WorkerHandle,
-  deferred,
   serveLines,
   startWorker,
 } from "@quorate/runtime";
@@ -102,7 +101,7 @@ class ToolThread {
   ask(line: string): Promise<string> {
     this.#idle?.cancel();
     const id = ++this.#last;
-    const { promise, resolve, reject } = deferred<string>();
+    const { promise, resolve, reject } = Promise.withResolvers<string>();
     const late = (): void => this.#giveUp(`no answer within ${ANSWER_MS} ms`);
     this.#open.set(id, { resolve, reject, limit: new TimeLimit(ANSWER_MS, { onExpiry: late }) });
     this.#thread ??= this.#start();

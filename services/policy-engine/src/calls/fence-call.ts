@@ -13,7 +13,7 @@ import {
 } from "@quorate/policy-engine";
 import type { FenceOrder, FenceRecord, Replica } from "@quorate/replica";
 import { type LogIndex, type NodeName, QuorateError } from "@quorate/core";
-import { type Clock, type Logger, deferred } from "@quorate/runtime";
+import type { Clock, Logger } from "@quorate/runtime";
 import {
   type FenceNodeRequestProto,
   type FenceNodeResponseProto,
@@ -174,7 +174,7 @@ async function awaitRecord(
   waitMs: number,
   find: () => FenceRecord | undefined,
 ): Promise<FenceRecord | undefined> {
-  const { promise, resolve } = deferred<FenceRecord | undefined>();
+  const { promise, resolve } = Promise.withResolvers<FenceRecord | undefined>();
   const stop = subscriptions.follow(() => {
     const record = find();
     if (record !== undefined) resolve(record);

@@ -2,7 +2,7 @@
 import type { Engine, EventSubscriptions } from "@quorate/policy-engine";
 import { ownAlarm } from "@quorate/replica";
 import type { ClusterEvent, NodeName } from "@quorate/core";
-import { type Clock, deferred } from "@quorate/runtime";
+import type { Clock } from "@quorate/runtime";
 import type { TestRecipientRequestProto, TestRecipientResponseProto } from "@quorate/wire";
 import type { Requests } from "./submit-to-log.ts";
 
@@ -48,7 +48,7 @@ async function outcomeOf(
     engine.replica.outbox.findLast(
       ({ type, data }) => type === "notifier.test-ended" && data["event"]?.split("-")[0] === place,
     );
-  const { promise, resolve } = deferred<ClusterEvent | null>();
+  const { promise, resolve } = Promise.withResolvers<ClusterEvent | null>();
   const poll = (): void => {
     const found = find();
     if (found !== undefined) resolve(found);

@@ -1,6 +1,5 @@
 /** Formats the `quorate preflight` table: problems and their remedies first, then passed checks. */
 import type { PreflightFinding, PreflightReport } from "@quorate/client";
-import { groupBy } from "@quorate/health";
 import { painted } from "@quorate/status-view";
 import { labelled, plural, visibleLine } from "@quorate/terminal";
 
@@ -37,8 +36,10 @@ export function renderPreflight(
 
 /** Merges identical findings from several nodes into one row, whose `node` lists them. */
 function merged(rows: readonly PreflightFinding[]): readonly PreflightFinding[] {
-  const groups = groupBy(rows, (row) => [row.check, row.level, row.text, row.remedy].join("\n"));
+  const groups = Map.groupBy(rows, (row) =>
+    [row.check, row.level, row.text, row.remedy].join("\n"),
+  );
   return [...groups.values()].map((same) => {
-    return { ...same[0], node: same.flatMap(({ node }) => node ?? []).join(", ") || null };
+    return { ...same[0]!, node: same.flatMap(({ node }) => node ?? []).join(", ") || null };
   });
 }

@@ -1,5 +1,5 @@
 /** Formats the table of `quorate readiness`, with one row for each node and loss. Pure. */
-import { elapsedText, groupBy } from "@quorate/health";
+import { elapsedText } from "@quorate/health";
 import { distinctObstacles, namesText, weakest } from "@quorate/policy-engine";
 import { labelled, labelledAdvice, spanText, visibleLine } from "@quorate/terminal";
 import type {
@@ -95,7 +95,7 @@ function membersText({ nodes, devices, storage }: LossReadiness): string {
 
 /** The nodes of one room usually share their remedy, which is then shown once. */
 function lossCauseLines(causes: LossReadiness["doubts"], columns: number): string[] {
-  const lines = [...groupBy(causes, ({ remedy }) => remedy)].flatMap(([remedy, same]) => [
+  const lines = [...Map.groupBy(causes, ({ remedy }) => remedy)].flatMap(([remedy, same]) => [
     ...same.flatMap(({ cause }) => labelled("  Cause: ", cause, columns)),
     ...remedy.split("\n").flatMap((step) => labelledAdvice("  Fix:   ", step, columns)),
   ]);
