@@ -116,7 +116,6 @@ async function watch(paths: readonly string[], bootId = "boot-1"): Promise<Watch
         const announcedMs = request.resetsWithinMs;
         onVerdict({
           standing: "member",
-          acceptsSbd: true,
           announcedMs,
           bootIds: [GATEWAY_BOOT, bootId],
           ...announced,

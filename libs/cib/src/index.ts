@@ -66,13 +66,7 @@ export {
   withoutPlaces,
 } from "./xml/element.ts";
 export { withCanonicalCase } from "./schema/letter-case.ts";
-export {
-  sbdUpgradeErrors,
-  shutdownLockUpgradeErrors,
-  unfinishedUpgradeErrors,
-  liveErrors,
-  runtimeWarnings,
-} from "./check/unsupported-features.ts";
+export { liveErrors, runtimeWarnings } from "./check/unsupported-features.ts";
 export { liveWarnings, repeatedLiveWarnings } from "./check/unimplemented-feature-warnings.ts";
 export { clusterOption, rankedSets, readNvpairs, setsByPrecedence } from "./nvpair.ts";
 export {
@@ -210,7 +204,6 @@ export {
   timeOfClock,
   timeZoneErrors,
   timeZoneWarnings,
-  withoutTimeZone,
   zoneOffsetMs,
 } from "./options/time-zone.ts";
 export {

@@ -53,7 +53,7 @@ export function applyOperation(cib: Cib, operation: CibOperation): Result<Cib, C
 
 /**
  * Applies an operation of the replicated log. Unlike `applyOperation`, it rejects a whole document
- * of Pacemaker 3, as older versions do when they apply the same entry. Such a document must be
+ * of Pacemaker 3, as every release does when it applies the entry. Such a document must be
  * converted before it is proposed (`inStoredSchema`).
  */
 export function applyLoggedOperation(cib: Cib, operation: CibOperation): Result<Cib, CibError> {

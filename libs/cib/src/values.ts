@@ -100,7 +100,7 @@ export function parseTimeMs(text: string | null): number | null {
 
 /**
  * Parses an operation timeout to milliseconds. As in Pacemaker 3, the maximum is 24.8 days, which
- * agents and older executors can hold. Returns 20 s if the text is unparsable.
+ * agents can hold. Returns 20 s if the text is unparsable.
  */
 export function parseTimeoutMs(text: string | null): number {
   return Math.min(parseTimeMs(text) ?? DEFAULT_TIMEOUT_MS, INT32_MAX);

@@ -603,7 +603,7 @@ describe("a recurring monitor with a start-delay", () => {
       want: "ok(2) * spawn2 | * report(2: 2=0) | ok(2) | * ok(3) | ok(3) | spawn3 | * report(3: 3=0)",
     },
     {
-      name: "ignores a delay that is not in milliseconds, as sent by a 0.1.0 DC",
+      name: "ignores a delay that is not in milliseconds",
       script: "2:monitor:a:1000:20000:30s",
       want: "ok(2) * spawn2",
     },

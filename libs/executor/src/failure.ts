@@ -35,13 +35,13 @@ export function isFailure(result: Outcome): boolean {
   return rc !== operation.targetRc && !(operation.targetRc === 0 && rc === DEGRADED);
 }
 
-/** Like `isFailure`, for the replicated state, which older versions must reach too. */
+/** Like `isFailure`, for the replicated state, which replays the entries of every level. */
 export function isFailureAtLevel(result: Outcome, featureLevel: number): boolean {
   return isFailure(result) || (featureLevel < DEGRADED_PRIMARY_LEVEL && isDegradedPrimary(result));
 }
 
 /** True if the recurring monitor of a promoted instance has found it promoted, but degraded. */
-export function isDegradedPrimary({ operation, status, rc }: Outcome): boolean {
+function isDegradedPrimary({ operation, status, rc }: Outcome): boolean {
   const { task, intervalMs, targetRc } = operation;
   const expectsPromoted = task === "monitor" && intervalMs > 0 && targetRc === PROMOTED;
   return expectsPromoted && status === "done" && rc === PROMOTED_DEGRADED;

@@ -7,10 +7,7 @@
 import type { WallMs } from "@quorate/core";
 import type { Operation } from "./types.ts";
 
-/**
- * Returns the operation's start delay, which the DC sends in whole milliseconds. A DC of version
- * 0.1.0 sends the raw CIB text instead (such as "30s"), which counts as no delay.
- */
+/** Returns the operation's start delay, which the DC sends in whole milliseconds. */
 export function startDelayMs({ meta }: Pick<Operation, "meta">): number {
   const text = meta["start_delay"] ?? "";
   return /^\d{1,15}$/.test(text) ? Number(text) : 0;

@@ -21,7 +21,7 @@ export { isTwoNodeCib } from "./devices/cluster-nodes.ts";
 export { configuredLevels } from "./devices/fencing-topology.ts";
 export { fencePlanReport } from "./devices/plan-report.ts";
 export type { NodeFencePlan, PlannedDevice } from "./devices/plan-report.ts";
-export { fencingErrors, redfishUpgradeErrors } from "./devices/device-errors.ts";
+export { fencingErrors } from "./devices/device-errors.ts";
 export {
   agentsToRead,
   allFenceDevices,

@@ -50,8 +50,8 @@ export interface FenceRequest {
   /** Total time budget, counted from when the gateway receives the request. */
   readonly timeoutMs: number;
   /**
-   * `stonith-timeout`: the default timeout for one action on one device. Older DCs omit it; all
-   * devices then share `timeoutMs`.
+   * `stonith-timeout`: the default timeout for one action on one device. If it is absent, all
+   * devices share `timeoutMs`.
    */
   readonly deviceTimeoutMs?: number;
   /**
@@ -108,7 +108,7 @@ export interface FenceReply {
   readonly declared?: DeclaredActions;
   /** Set if every device answered that it does not control the target. */
   readonly isNotCovered?: true;
-  /** For a successful `status` of an SBD device. Gateways before 0.6.0 do not send it. */
+  /** For a successful `status` of an SBD device. */
   readonly sbd?: SbdStatus;
   readonly elapsedMs: number;
 }

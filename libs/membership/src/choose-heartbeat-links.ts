@@ -53,16 +53,11 @@ export class LinkSchedule {
 
   /**
    * True if this backup link may skip a heartbeat. That requires that the heartbeats of every
-   * reachable peer also arrive on a main link, and that no reachable peer is older than version
-   * 0.3.0. An older peer would count the skipped heartbeats as lost.
+   * reachable peer also arrive on a main link.
    */
   #canLeaveOut(link: LinkName, peers: readonly Peer[], nowMs: MonotonicMs): boolean {
     if (!this.#spare.includes(link)) return false;
     const sinceMs = nowMs - this.#heardMs;
-    return peers.every(
-      (peer) =>
-        !peer.heard ||
-        (peer.latest?.linkSequence !== undefined && peer.isReceivedOutside(this.#spare, sinceMs)),
-    );
+    return peers.every((peer) => !peer.heard || peer.isReceivedOutside(this.#spare, sinceMs));
   }
 }

@@ -101,7 +101,7 @@ test("counts lost heartbeats per link", () => {
   expect(lost()?.at(-1)).toEqual(["new", 1]);
 });
 
-test("a backup link carries every second heartbeat while another is up and the peer counts per link", () => {
+test("a backup link carries every second heartbeat while another is up", () => {
   const links = ["lan", "bus"];
   const config = { ...CONFIG, links, spareLinks: ["bus"] };
   const membership = createMembership(config, { bootId: "boot-a", session: "A" }, 0);
@@ -110,7 +110,7 @@ test("a backup link carries every second heartbeat while another is up and the p
    * Counts the heartbeats sent on each link in one second, while the peer's heartbeats arrive on
    * the link `heardOn`.
    */
-  const run = (heardOn: string, linkSequence: boolean): number[] => {
+  const run = (heardOn: string): number[] => {
     const sent: string[] = [];
     for (const endMs = nowMs + 1_000; nowMs < endMs; nowMs += 100) {
       sequence += 1;
@@ -120,7 +120,7 @@ test("a backup link carries every second heartbeat while another is up and the p
           kind: "beat",
           nowMs,
           link: heardOn,
-          beat: linkSequence ? { ...beat, linkSequence: sequence } : beat,
+          beat: { ...beat, linkSequence: sequence },
         },
         { kind: "tick", nowMs },
       ];
@@ -129,12 +129,10 @@ test("a backup link carries every second heartbeat while another is up and the p
     }
     return links.map((link) => sent.filter((one) => one === link).length);
   };
-  run("lan", true);
-  expect(run("lan", true)).toEqual([10, 5]);
-  // Skip nothing for a peer older than 0.3.0, which would count skipped heartbeats as lost.
-  expect(run("lan", false)).toEqual([10, 10]);
-  run("bus", true);
-  expect(run("bus", true)).toEqual([10, 10]);
+  run("lan");
+  expect(run("lan")).toEqual([10, 5]);
+  run("bus");
+  expect(run("bus")).toEqual([10, 10]);
 });
 
 test("heartbeats skipped on a backup link do not count as lost", () => {

@@ -40,10 +40,7 @@ export interface Beat {
   /** The heartbeat's sequence number, which increases within a session. */
   readonly sequence: number;
   readonly link: LinkName;
-  /**
-   * The heartbeat's sequence number on this link. Absent before version 0.3.0, which sent every
-   * heartbeat on every link.
-   */
+  /** The heartbeat's sequence number on this link, absent from ring and proxy heartbeats. */
   readonly linkSequence?: number;
   /**
    * The latest session id that the sender has received from each peer. A receiver accepts a
@@ -60,7 +57,7 @@ export interface Beat {
   readonly suspects: readonly NodeName[];
   /**
    * For each node in `suspects`, the boot id that the suspicion applies to. A suspect is omitted if
-   * the sender never received a heartbeat from it. Empty in heartbeats from 0.1.0.
+   * the sender never received a heartbeat from it.
    */
   readonly suspectedLives: Readonly<Record<NodeName, BootId>>;
   /**
@@ -73,7 +70,7 @@ export interface Beat {
    * in the sender's heartbeats.
    */
   readonly delay?: Delay;
-  /** The sender's Quorate version. Older versions omit it. */
+  /** The sender's Quorate version. Absent from ring and proxy heartbeats. */
   readonly version?: string;
   readonly progress: Progress;
   /**
@@ -125,11 +122,8 @@ export interface PeerReport {
   readonly session: SessionId | null;
   /** The voters that suspect the peer with this `bootId`, sorted. This node may be one of them. */
   readonly suspectedBy: readonly NodeName[];
-  /**
-   * The nodes, including this one, that receive the peer's heartbeats; sorted. Older versions omit
-   * it.
-   */
-  readonly heardBy?: readonly NodeName[];
+  /** The nodes, including this one, that receive the peer's heartbeats; sorted. */
+  readonly heardBy: readonly NodeName[];
   /** True if more than half of all voters are in `suspectedBy`. */
   readonly majoritySuspects: boolean;
   /**
@@ -175,13 +169,13 @@ export interface MembershipReport {
   readonly diskWaitMs?: number;
   /** Set in idle mode. `peers` then stays as it was when the mode began. */
   readonly isIdle?: true;
-  /** The state of the cluster key and its rotation. Older versions omit it. */
+  /** The state of the cluster key and its rotation. */
   readonly key?: KeyReport;
   /** Recent heartbeat gaps and scheduling delays. Absent if none are recorded. */
   readonly nearMisses?: readonly NearMiss[];
   /** The peers' recent receipts for this node's test of crash reports. Absent if there are none. */
   readonly testReceipts?: readonly TestReceipt[];
-  /** This node's Quorate version. Older versions omit it. */
+  /** This node's Quorate version. */
   readonly version?: string;
 }
 

@@ -1,4 +1,4 @@
-import { parseCib, timeZoneErrors, timeZoneWarnings, withoutTimeZone } from "@quorate/cib";
+import { parseCib, timeZoneErrors, timeZoneWarnings } from "@quorate/cib";
 import type { Cib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { primitive, sketchCib } from "../conformance/sketch-cib.ts";
@@ -49,11 +49,6 @@ test.each([
 ])("in Berlin, %s is %s", (start, want) => {
   const { graph } = schedule(cibWith("Europe/Berlin", after(start)), Date.UTC(2026, 0, 1));
   expect(graph.recheckAtMs).toBe(Date.parse(want) + 1_000);
-});
-
-test("without the property, rules use UTC again", () => {
-  const cib = withoutTimeZone(cibWith("Asia/Tokyo", spec('hours="9"')));
-  expect(starts(cib, "2026-01-05T09:30Z")).toBe(true);
 });
 
 test("an unknown zone is an error", () => {

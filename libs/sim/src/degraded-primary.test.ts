@@ -3,12 +3,11 @@ import { expect, test } from "vitest";
 import { promotable } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 
-test.each([6, 7])("a degraded primary keeps running at feature level %i", (level) => {
+test("a degraded primary keeps running", () => {
   const defaults = { "migration-threshold": 1 };
   const site = new ScriptedSite({ resources: promotable("db"), defaults });
   site.need("a primary", () => site.on("db", "promoted").length === 1);
   site.run(3_000);
-  for (const { engine } of site.nodes) engine!.replica.featureLevel = level;
   const sinceMs = site.now;
   site.exitCode = ({ task, node, resource }) =>
     task === "monitor" && site.on(resource, "promoted").includes(node) ? 191 : null;

@@ -437,48 +437,15 @@ describe("a successor", () => {
   });
 });
 
-describe("below feature level 8", () => {
-  function deletedInMaintenance() {
-    const site = settled({ ...SHOP, world: { foundingLevel: 7 } });
-    setProperty(site, { "maintenance-mode": "true" });
-    site.run(1_000);
-    push(site, grouped("disk"), 1_000);
-    push(site, {}, 1_000);
-    return site;
-  }
-
-  test("resources that were deleted in maintenance stop in their order", () => {
-    const site = deletedInMaintenance();
-    setProperty(site, { "maintenance-mode": "false" });
-    site.run(15_000);
-    expectInTurn(site, "stop db, stop disk");
-  });
-
-  test("a deletion outside maintenance stops no remaining user, as it may be `--no-stop`", () => {
-    const site = settled({ ...SHOP, world: { foundingLevel: 7 } });
-    site.exitCode = () => null;
-    push(site, grouped("db"));
-    expectInTurn(site, "stop disk");
-  });
-
-  test("the upgrade does not end while a deleted resource starts", () => {
-    const site = settled({ ...grouped("disk"), world: { foundingLevel: 7 } });
-    site.takesMs = ({ task }) => (task === "start" ? 5_000 : 50);
-    push(site, SHOP, 1_000);
-    push(site, {}, 500);
-    site.send({ kind: "featureLevel", level: 8, nodes: ["n1", "n2", "n3"] });
-    site.run(15_000);
-    expectInTurn(site, "start db, stop db, stop disk");
-  });
-
-  test("no snapshot has the definitions, and loading one rebuilds them", () => {
-    const { replica } = deletedInMaintenance().dc.engine;
-    expect(stateOf(replica)).not.toHaveProperty("deletions");
-    const loaded = createReplica([], replica.cib);
-    restoreReplica(loaded, stateOf(replica));
-    expect(loaded.deletions).toHaveLength(2);
-    expect(loaded.deletions).toEqual(replica.deletions);
-  });
+test("resources that were deleted one by one in maintenance stop in their order", () => {
+  const site = settled(SHOP);
+  setProperty(site, { "maintenance-mode": "true" });
+  site.run(1_000);
+  push(site, grouped("disk"), 1_000);
+  push(site, {}, 1_000);
+  setProperty(site, { "maintenance-mode": "false" });
+  site.run(15_000);
+  expectInTurn(site, "stop db, stop disk");
 });
 
 test("the old name of the only active alternative stops after its user", () => {

@@ -213,17 +213,6 @@ test("a node that was asked to leave, but stays up, reports the loss of its peer
   expect(alarms()[0]?.data["seenBy"]).toBe(standby.name);
 });
 
-test("below the feature level of direct alarms, the DC has no substitute", () => {
-  const { run, dc } = cluster();
-  dc.services.kill("notifier");
-  run(26_000);
-  const { replica } = dc.engine!;
-  const substitute = () => dc.reachableEngine?.tasks?.alarms.poll(0).substitute;
-  expect(substitute()).not.toBeNull();
-  replica.featureLevel = 5;
-  expect(substitute()).toBeNull();
-});
-
 const FAULTS = {
   dead: (node, daemon) => node.services.kill(daemon),
   hung: (node, daemon) => node.services.processOf(daemon)?.suspend(),

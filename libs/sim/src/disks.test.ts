@@ -62,6 +62,17 @@ function servers({ constraints = [], ...options }: Partial<Site> = {}, devices =
   };
 }
 
+/** The servers of a cluster that had them before it counted disks, as its store records. */
+function upgradedServers(devices: string[]) {
+  const made = servers({}, devices);
+  for (const { engine } of made.world.nodes.values())
+    for (const [at, id] of ["a", "b"].entries())
+      engine!.replica.notes.earlierDevices.set(id, devices[at]!);
+  made.run(5_000, "cleanup b");
+  expect([made.on("a"), made.on("b")]).toEqual([["n1"], ["n2"]]);
+  return made;
+}
+
 test("a mistyped device holds the start, harms nothing, and resumes when it is corrected", () => {
   const { calls, run, on, uuids, conditions, eventTypes } = servers();
   run(12_000, "mistype-device a lun1");
@@ -186,26 +197,15 @@ test("a new DC keeps the hold", () => {
   expect([on("a"), conditions()]).toMatchObject([[], [{ reason: "disk" }]]);
 });
 
-test("the end of an upgrade learns the disks, and restarts nothing", () => {
-  const { calls, run, on, uuids } = servers({ featureLevel: 8 });
-  expect(uuids("b")).toEqual([]);
-  run(3_000, "upgrade-finish");
-  expect([uuids("a"), uuids("b"), calls]).toEqual([["lun0"], ["lun1"], []]);
-  run(3_000, "mistype-device a lun1");
-  expect(on("a")).toEqual([]);
-});
-
 test("resources from before the upgrade are no copies if a device leads to another UUID", () => {
-  const { run, on, conditions } = servers({ featureLevel: 8 }, ["vda", "vdb"]);
-  run(3_000, "upgrade-finish");
+  const { run, on, conditions } = upgradedServers(["vda", "vdb"]);
   run(12_000, "swap-links vda vdb", "restart-resource a");
   expect([on("a"), on("b")]).toEqual([[], ["n2"]]);
   expect(conditions()).toMatchObject([{ reason: "disk" }]);
 });
 
 test("resources from before the upgrade are no copies after one has taken the other's disk", () => {
-  const { run, on, uuids } = servers({ featureLevel: 8 }, ["vda", "vdb"]);
-  run(3_000, "upgrade-finish");
+  const { run, on, uuids } = upgradedServers(["vda", "vdb"]);
   run(3_000, "disable b");
   run(6_000, "swap-links vda vdb", "restart-resource a");
   run(6_000, "restore-links", "enable b");
@@ -213,8 +213,7 @@ test("resources from before the upgrade are no copies after one has taken the ot
 });
 
 test("copies from before the upgrade keep working, with a warning, until a device changes", () => {
-  const { run, on, conditions } = servers({ featureLevel: 8 }, ["lun0", "lun0-copy"]);
-  run(3_000, "upgrade-finish");
+  const { run, on, conditions } = upgradedServers(["lun0", "lun0-copy"]);
   run(8_000, "move b n3");
   expect([on("b"), conditions().filter(({ kind }) => kind === "disk-shared")]).toMatchObject([
     ["n3"],

@@ -224,8 +224,8 @@ test("the order holds across nodes, but stops no user there", () => {
   expect(one.changes(0)).toEqual(["stop disk@n1", "start disk@n3"]);
 });
 
-test.each([8, 9])("at level %i, a later stop under a new DC leaves the user alone", (level) => {
-  const site = settled({ ...SHOP, world: { foundingLevel: level } });
+test("a later stop under a new DC leaves the user alone", () => {
+  const site = settled(SHOP);
   push(site, STAYING, 2_000);
   site.dc.onInput({ kind: "resign" });
   site.run(2_000);
@@ -233,8 +233,8 @@ test.each([8, 9])("at level %i, a later stop under a new DC leaves the user alon
   expect(stepsOnN1(site)).toBe("stop disk");
 });
 
-test.each([300, 2_000, 3_500])("at level 8, the order survives a new DC after %i ms", (afterMs) => {
-  const site = settled({ ...SHOP, world: { foundingLevel: 8 } });
+test.each([300, 2_000, 3_500])("the order survives a new DC after %i ms", (afterMs) => {
+  const site = settled(SHOP);
   push(site, DISK_MOVED, afterMs);
   site.dc.onInput({ kind: "resign" });
   site.run(15_000);

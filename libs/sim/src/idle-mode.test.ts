@@ -45,13 +45,6 @@ test.each([
   expect(bootIds()).toEqual(before);
 });
 
-test("a cluster below the feature level stays awake", () => {
-  const stage = idleCluster();
-  for (const { engine } of stage.nodes) engine!.replica.featureLevel = 4;
-  stage.run(10_000);
-  expect(stage.nodes.filter(({ engine }) => engine!.report!.isIdle)).toHaveLength(0);
-});
-
 test("a cluster with a lost node stays awake", () => {
   const stage = idleCluster();
   const [lost] = stage.followers;

@@ -1,6 +1,6 @@
 /** Tests both rules of the interlock in whole clusters, also before `upgrade finish`. */
 import { serializeXml } from "@quorate/cib";
-import { FEATURE_LEVEL, INTERLOCK_LEVEL } from "@quorate/core";
+import { FEATURE_LEVEL, LOWEST_LEVEL } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import {
   beside,
@@ -39,7 +39,7 @@ function inTurn(site, ...steps) {
 }
 
 describe.each([
-  ["an older", INTERLOCK_LEVEL - 1],
+  ["the previous", LOWEST_LEVEL],
   ["the current", FEATURE_LEVEL],
 ])("at %s feature level", (_, featureLevel) => {
   function create(options) {
@@ -344,7 +344,7 @@ test("a start that is in progress at `upgrade finish` stays a holder", () => {
   const site = new ScriptedSite({
     resources: primitive("app", {}, SLOW_START),
     constraints: prefer("app", "n3", 50),
-    world: { foundingLevel: INTERLOCK_LEVEL - 1 },
+    world: { foundingLevel: LOWEST_LEVEL },
   });
   site.takesMs = ({ task }) => (task === "start" ? 20_000 : 50);
   site.need("the start", () => site.changes(0).includes("start app@n3"));

@@ -1,12 +1,10 @@
 /** A device that cuts storage leaves the fenced node running, and the cluster carries on. */
-import { DEVICE_DESCRIPTION_LEVEL } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { Checker } from "./checks/checker.ts";
 import { isolateHungNode, isolatingStage, writersOf } from "./directed/isolation-scenarios.ts";
 import type { Stage } from "./directed/stage.ts";
 import { during, replace } from "./faults/patch-methods.ts";
 import { runScenario } from "./scenario.ts";
-import { World } from "./world.ts";
 import { ISOLATIONS, type Isolation } from "./world/isolation-kinds.ts";
 
 const FIVE = { nodes: 5, groups: 2, pauseToleranceMs: 3_000 };
@@ -168,47 +166,6 @@ describe("a late `off` hits a node that has rejoined", () => {
     expect(alarms).toEqual([expect.stringMatching(/^n1 has rejoined.* at the device$/)]);
   });
 });
-
-test.each(["implied", "unlisted-key"] as const)(
-  "%s: `upgrade finish` unfences the nodes, and restarts none of their resources",
-  (isolation) => {
-    const featureLevel = DEVICE_DESCRIPTION_LEVEL - 1;
-    const asOlderRelease = replace(World, "sendPacket", (original) => {
-      return function (this: World, from, to, packet) {
-        const hello = packet.kind === "hello" ? { hello: { ...packet.hello, featureLevel } } : {};
-        // The older release starts resources without unfencing
-        this.checker.needsUnfencing = false;
-        original.call(this, from, to, { ...packet, ...hello });
-      };
-    });
-    let stage!: Stage;
-    during(asOlderRelease, () => void (stage = isolatingStage(isolation, { groups: 3 })));
-    stage.run(2_000);
-    expect(stage.dc.engine!.replica.featureLevel).toBe(featureLevel);
-    expect(stage.nodes.map(({ isUnfenced }) => isUnfenced)).toEqual([false, false, false]);
-
-    const tasks: string[] = [];
-    const noteTasks = replace(Checker, "spawned", (original) => {
-      return function (this: Checker, node, request) {
-        tasks.push(request.operation.task);
-        original.call(this, node, request);
-      };
-    });
-    during(noteTasks, () => {
-      const level = DEVICE_DESCRIPTION_LEVEL;
-      stage.send(stage.dc, (about) => ({ kind: "featureLevel", level, by: "root", ...about }));
-      stage.run(10_000);
-    });
-    expect(new Set(tasks)).toEqual(new Set(["monitor"]));
-    const commands = stage.world.power.commands.map(({ action, target }) => `${action} ${target}`);
-    expect(commands.toSorted()).toEqual(["on n1", "on n2", "on n3"]);
-    expect([0, 1, 2].flatMap((n) => writersOf(stage, `g${n}-fs`))).toEqual(["n1", "n2", "n3"]);
-
-    stage.node("n1").suspend(30_000);
-    awaitMove(stage, "g0-fs", "n1");
-    expectIsolated(stage, "n1");
-  },
-);
 
 // directed-mutations.test.ts has the other kinds of devices
 test("unlisted-key: a node that hangs with its resources loses its storage", () => {

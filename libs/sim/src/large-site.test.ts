@@ -62,34 +62,17 @@ test("starts that a killed executor had gathered are not repeated", () => {
   expect(site.offs).toEqual([]);
 });
 
-test.each([
-  { foundingLevel: 9, isUnchanged: true },
-  { foundingLevel: 8, isUnchanged: false },
-])("at level $foundingLevel, a new DC omits the history: $isUnchanged", (row) => {
-  const { site, logged, start, changeDc } = bench(3, {
-    world: { foundingLevel: row.foundingLevel },
-  });
+test("a new DC omits the history", () => {
+  const { site, logged, start, changeDc } = bench(3);
   start();
   site.node("n3").agents.lose("r0");
   start();
   const [sinceMs, before] = [site.now, logged("joined").length];
   changeDc();
-  expect(logged("joined")[before].history.length === 0).toBe(row.isUnchanged);
+  expect(logged("joined")[before].history).toEqual([]);
   expect(site.changes(sinceMs)).toEqual([]);
   site.node("n3").agents.lose("r1");
   start();
-});
-
-test("the first claim after an upgrade reads the whole history", () => {
-  const { site, logged, start, changeDc } = bench(3, { world: { foundingLevel: 8 } });
-  start();
-  site.send({ kind: "featureLevel", level: 9 });
-  site.run(1_000);
-  const before = logged("joined").length;
-  changeDc();
-  changeDc();
-  expect(logged("joined")[before].isUnchanged).toBeUndefined();
-  expect(logged("joined").at(-1).isUnchanged).toBe(true);
 });
 
 test("a new DC reads a history with a failure that the log lacks", () => {

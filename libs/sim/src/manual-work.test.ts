@@ -1,7 +1,7 @@
 /** Tests the end of maintenance, changed definitions and mistyped values. */
+import { FEATURE_LEVEL, LOWEST_LEVEL } from "@quorate/core";
 import { planTransition, schedulerInput } from "@quorate/policy-engine";
-import { KnownLevels } from "@quorate/replica";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import {
   clone,
   group,
@@ -62,7 +62,7 @@ const monitored = (site, id) => {
 };
 const refusals = (site) => site.dc.engine.refusals.map(({ rule, node }) => `${rule} ${node}`);
 
-describe.each([9, 8])("at feature level %i", (featureLevel) => {
+describe.each([LOWEST_LEVEL, FEATURE_LEVEL])("at feature level %i", (featureLevel) => {
   const at = (options = DB) => settled({ ...options, world: { foundingLevel: featureLevel } });
 
   test.each(Object.keys(WAYS))("a move by hand during %s is adopted", (way) => {
@@ -202,26 +202,25 @@ test("a parameter that is changed and cleaned up in maintenance restarts nothing
   expect(stops.map(({ parameters }) => parameters.size)).toEqual(["1", "0"]);
 });
 
-test.each([
-  { level: 9, cleansUp: false },
-  { level: 9, cleansUp: true },
-  { level: 6, cleansUp: true },
-])("an executor that has lost its store is told the old definition: %o", ({ level, cleansUp }) => {
-  const site = settled({ ...DB, world: { foundingLevel: level } });
-  site.exitCode = ({ task, parameters }) =>
-    task === "monitor" && parameters.size === "1" && site.changes(0).length === 0 ? 7 : null;
-  inMaintenance(site, () => {
-    setSize(site, "db", 1);
-    const { services, disk } = site.node("n1");
-    services.kill("executor");
-    disk.executor.clear();
-    if (cleansUp) site.cleanup("db");
-    site.run(200);
-    services.start("executor");
-    site.run(3_000);
-  });
-  expect(site.calls.find(({ task }) => task === "stop")?.parameters.size).toBe("0");
-});
+test.each([false, true])(
+  "an executor that has lost its store is told the old definition (cleanup: %s)",
+  (cleansUp) => {
+    const site = settled(DB);
+    site.exitCode = ({ task, parameters }) =>
+      task === "monitor" && parameters.size === "1" && site.changes(0).length === 0 ? 7 : null;
+    inMaintenance(site, () => {
+      setSize(site, "db", 1);
+      const { services, disk } = site.node("n1");
+      services.kill("executor");
+      disk.executor.clear();
+      if (cleansUp) site.cleanup("db");
+      site.run(200);
+      services.start("executor");
+      site.run(3_000);
+    });
+    expect(site.calls.find(({ task }) => task === "stop")?.parameters.size).toBe("0");
+  },
+);
 
 test("a parameter that is changed without a cleanup takes effect", () => {
   const site = settled();
@@ -436,21 +435,6 @@ describe("a corrected value is probed on every node", () => {
     site.run(5_000);
     expect([site.changes(0), site.offs]).toEqual([["stop db@n1"], []]);
   });
-});
-
-test("a changed resource on a node before 0.8.0 is restarted without a probe", () => {
-  const site = settled({ ...DB, world: { foundingLevel: 8 } });
-  site.lead(site.node("n2"));
-  const levels = vi.spyOn(KnownLevels.prototype, "of").mockReturnValue(8);
-  onTestFinished(() => levels.mockRestore());
-  inMaintenance(site, () => setSize(site, "db", 1));
-  expect(
-    site.calls
-      .filter(isProbe)
-      .map(({ node }) => node)
-      .toSorted(),
-  ).toEqual(["n2", "n3"]);
-  expect(site.changes(0)).toEqual(["stop db@n1", "start db@n1"]);
 });
 
 test("a maintenance does not lift a block", () => {

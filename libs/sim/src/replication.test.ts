@@ -59,9 +59,9 @@ test.each(FAULTS)("the fault %s, not yet recorded, holds a reboot until accepted
   site.need("the drain", () => run()?.turn?.isDrained === true);
 });
 
-test.each(["no-login", "older"] as const)("%s is not checked, and holds nothing", (fault) => {
+test("a copy without a login is not checked, and holds nothing", () => {
   const { site, primary, standby, faults, verdicts, run, reboot } = database();
-  faults.set(standby, fault);
+  faults.set(standby, "no-login");
   site.run(20_000);
   expect(verdicts()).toEqual(["ok"]);
   expect(conditionsOn(primary)).toMatchObject([{ reason: "unchecked", node: standby }]);

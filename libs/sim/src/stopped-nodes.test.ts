@@ -113,7 +113,6 @@ describe("the end of maintenance", () => {
     ...Object.entries(KINDS).map(([name, kind]) => ({ name, kind, options: {} })),
     { name: "two-node mode", kind: ofCluster, options: { nodes: 2 } },
     { name: "fencing disabled", kind: ofCluster, options: UNFENCED },
-    { name: "feature level 8", kind: ofCluster, options: { world: { foundingLevel: 8 } } },
   ])("$name: nothing is fenced or started, until the node returns", ({ kind, options }) => {
     const site = stranded(options, kind);
     expect([site.offs, site.changes(0), critical(site)]).toEqual([[], [], STRANDED]);
@@ -367,7 +366,7 @@ describe("removal and replacement", () => {
   });
 
   test("a request to stop another machine with the name frees nothing", () => {
-    const site = stop(started({ world: { foundingLevel: 8 } }), ofNode);
+    const site = stop(started({}), ofNode);
     halt(site);
     site.node("n1").swapDisk();
     site.node("n1").powerOn();

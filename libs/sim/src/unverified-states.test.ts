@@ -1,5 +1,5 @@
-/** Tests that cleanups and rejoins probe again and harm nothing, also before `upgrade finish`. */
-import { afterEach, describe, expect, test, vi } from "vitest";
+/** Tests that cleanups and rejoins probe again and harm nothing. */
+import { describe, expect, test } from "vitest";
 import {
   beside,
   clone,
@@ -11,7 +11,6 @@ import {
   promotable,
 } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
-import { World } from "./world.ts";
 
 const DATABASE = {
   resources: promotable("db") + group("g", "fs", "app"),
@@ -23,19 +22,11 @@ const STORAGE = {
 };
 const APP = { resources: primitive("app"), constraints: prefer("app", "n1", 500) };
 
-afterEach(() => vi.restoreAllMocks());
-
 /** Returns a site in which app runs, with an empty list of calls. */
-function settled(featureLevel, options) {
-  const original = Object.getOwnPropertyDescriptor(World.prototype, "sendPacket").value;
-  vi.spyOn(World.prototype, "sendPacket").mockImplementation(function (from, to, packet) {
-    const hello = packet.kind === "hello" ? { hello: { ...packet.hello, featureLevel } } : {};
-    original.call(this, from, to, { ...packet, ...hello, featureLevel });
-  });
+function settled(options) {
   const site = new ScriptedSite(options);
   site.need("app", () => site.on("app").length > 0);
   site.run(2_000);
-  expect(site.dc.engine.replica.featureLevel).toBe(featureLevel);
   site.calls.length = 0;
   return site;
 }
@@ -59,9 +50,9 @@ const slowProbesOn =
   (call) =>
     isProbe(call) && call.node === node ? slowMs : 30;
 
-describe.each([6, 7, 8])("at feature level %i", (level) => {
+describe("cleanups and rejoins", () => {
   test("a cleanup promotes no second primary beside a node in maintenance", () => {
-    const site = settled(level, { nodes: 2, ...DATABASE });
+    const site = settled({ nodes: 2, ...DATABASE });
     const [primary] = site.on("db", "promoted");
     site.takesMs = slowProbesOn(primary);
     site.attribute(primary, "maintenance", "true");
@@ -73,7 +64,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
   });
 
   test("a cleanup during a switchover promotes no second primary", () => {
-    const site = settled(level, { nodes: 2, ...DATABASE });
+    const site = settled({ nodes: 2, ...DATABASE });
     site.takesMs = (call) => (call.task === "stop" ? 3_000 : slowProbesOn("n1")(call));
     expect(site.on("db", "promoted")).toEqual(["n1"]);
     site.attribute("n1", "standby", "on");
@@ -88,7 +79,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
     { id: "g", member: "lvm", options: STORAGE },
     { id: "app-clone", member: "app", options: { resources: clone("app", { "clone-max": 2 }) } },
   ])("a cleanup of $id probes every node and stops nothing", ({ id, member, options }) => {
-    const site = settled(level, options);
+    const site = settled(options);
     site.takesMs = slowProbesOn("n1");
     site.cleanup(id);
     site.run(5_000);
@@ -97,7 +88,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
   });
 
   test("a cleanup does not forget a resource that runs on a stopped node", () => {
-    const site = settled(level, APP);
+    const site = settled(APP);
     site.meta("app", { maintenance: true });
     site.run(1_000);
     site.attribute("n1", "shutdown", "1");
@@ -112,7 +103,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
     { what: "node", stop: (site, on) => site.attribute("n2", "shutdown", on ? "1" : null) },
     { what: "cluster", stop: (site, on) => site.clusterStop(on ? "stop" : "") },
   ])("a $what start finds a copy that was started by hand, despite a new DC", ({ stop }) => {
-    const site = settled(level, APP);
+    const site = settled(APP);
     stop(site, true);
     site.run(5_000);
     site.node("n2").agents.active.add("app");
@@ -126,7 +117,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
   });
 
   test("a stopped node blocks nothing that had stopped there", () => {
-    const site = settled(level, APP);
+    const site = settled(APP);
     site.attribute("n1", "shutdown", "1");
     site.run(5_000);
     const [host] = site.on("app");
@@ -137,7 +128,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
   });
 
   test("without probes, the last known state stands and failures are cleared", () => {
-    const site = settled(level, { ...APP, properties: { "enable-startup-probes": false } });
+    const site = settled({ ...APP, properties: { "enable-startup-probes": false } });
     site.exitCode = ({ task, node }) => (task === "start" && node === "n1" ? 1 : null);
     site.node("n1").agents.lose("app");
     site.need("the failover", () => site.on("app").length === 1);
@@ -150,7 +141,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
   });
 
   test("a fencing and an unrelated resource do not wait for a probe", () => {
-    const site = settled(level, {
+    const site = settled({
       resources: APP.resources + primitive("other"),
       constraints: APP.constraints + prefer("other", "n2", 500),
       properties: { "pause-tolerance": "2s" },
@@ -163,7 +154,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
   });
 
   test("a node without quorum stops a resource whose probe is due", () => {
-    const site = settled(level, { ...APP, properties: { "stonith-enabled": false } });
+    const site = settled({ ...APP, properties: { "stonith-enabled": false } });
     site.takesMs = slowProbesOn("n1", 19_000);
     site.cleanup("app");
     site.run(500);
@@ -186,7 +177,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
     },
     { change: "new parameters", byHand: resize },
   ])("a cleanup in maintenance adopts $change", ({ byHand }) => {
-    const site = settled(level, { nodes: 2, resources: promotable("app") });
+    const site = settled({ nodes: 2, resources: promotable("app") });
     inTurn(site, [
       () => site.meta("app-clone", { maintenance: true }),
       () => byHand(site),
@@ -197,7 +188,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
   });
 
   test("a cleanup does not cancel the restart for new parameters", () => {
-    const site = settled(level, { resources: group("g", "app", "web") });
+    const site = settled({ resources: group("g", "app", "web") });
     site.takesMs = ({ task }) => (task === "stop" ? 3_000 : 30);
     inTurn(site, [() => resize(site), () => site.cleanup("g"), () => site.run(3_000)]);
     const start = site.calls.find(({ task, resource }) => task === "start" && resource === "app");
@@ -205,7 +196,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
   });
 
   test("a cleanup does not turn a failed probe into a copy", () => {
-    const site = settled(level, APP);
+    const site = settled(APP);
     site.exitCode = ({ node, resource }) => (node === "n3" && resource === "app" ? 1 : null);
     inTurn(site, [
       () => site.meta("app", { "is-managed": false }),
@@ -219,7 +210,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
   });
 
   test("the probes end after a unique clone has become anonymous", () => {
-    const site = settled(level, {
+    const site = settled({
       resources: primitive("app") + clone("web", { "globally-unique": true }),
     });
     inTurn(site, [
@@ -232,7 +223,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
   });
 
   test("a rejoin probes a resource that kept running", () => {
-    const site = settled(level, APP);
+    const site = settled(APP);
     inTurn(site, [
       () => site.meta("app", { maintenance: true }),
       () => site.attribute("n1", "shutdown", "1"),
@@ -246,7 +237,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
     const operations =
       '<op id="m" name="monitor" interval="2s"/>' +
       `<op id="f" name="${failing}" interval="0" on-fail="block"/>`;
-    const site = settled(level, {
+    const site = settled({
       ...APP,
       resources: primitive("app", { "allow-migrate": true }, operations),
     });
@@ -267,7 +258,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
   });
 
   test("the first probes of a running database promote no second primary", () => {
-    const site = settled(level, { nodes: 2, ...APP });
+    const site = settled({ nodes: 2, ...APP });
     for (const { agents } of site.nodes) agents.active.add("db");
     site.node("n1").agents.promoted.add("db");
     site.attribute("n1", "master-db", "10");
@@ -282,7 +273,7 @@ describe.each([6, 7, 8])("at feature level %i", (level) => {
 });
 
 test("a cleanup lets a migration finish", () => {
-  const site = settled(8, { ...APP, resources: primitive("app", { "allow-migrate": true }) });
+  const site = settled({ ...APP, resources: primitive("app", { "allow-migrate": true }) });
   site.takesMs = ({ task }) => (task === "migrate_to" ? 2_000 : 30);
   site.modify("constraints", prefer("app", "n2", "INFINITY"));
   site.run(1_000);
@@ -292,7 +283,7 @@ test("a cleanup lets a migration finish", () => {
 });
 
 test.each([1, 2, 5])("a primary whose probe exits with %i still counts as promoted", (rc) => {
-  const site = settled(8, { nodes: 2, ...DATABASE });
+  const site = settled({ nodes: 2, ...DATABASE });
   site.attribute("n1", "maintenance", "true");
   site.exitCode = (call) => (isProbe(call) && call.node === "n1" ? rc : null);
   site.cleanup("db-clone");
@@ -305,14 +296,14 @@ test.each([1, 2, 5])("a primary whose probe exits with %i still counts as promot
 });
 
 test("maintenance just after a cleanup cancels the monitors", () => {
-  const site = settled(8, APP);
+  const site = settled(APP);
   site.cleanup("app");
   site.meta("app", { maintenance: true });
   site.run(15_000);
   expect(site.calls.filter(({ intervalMs }) => intervalMs > 0)).toEqual([]);
 });
 
-describe.each([6, 7, 8])("the target of an interrupted migration, at feature level %i", (level) => {
+describe("the target of an interrupted migration", () => {
   test.each([
     { fault: "loses power", strike: (site) => site.node("n1").powerOff() },
     {
@@ -321,7 +312,7 @@ describe.each([6, 7, 8])("the target of an interrupted migration, at feature lev
         site.world.network.beginOutage(8_000, new Map(site.world.names.map((name) => [name, 0]))),
     },
   ])("is probed if the source $fault", ({ strike }) => {
-    const site = settled(level, {
+    const site = settled({
       ...APP,
       resources: primitive("app", { "allow-migrate": true }),
       properties: { "pause-tolerance": "2s" },
@@ -338,7 +329,7 @@ describe.each([6, 7, 8])("the target of an interrupted migration, at feature lev
 
   /** Returns a site in which app is on its way from n1 to n2, and then prefers n3. */
   function migrating(lastsMs, discovery = "always") {
-    const site = settled(level, {
+    const site = settled({
       resources: primitive("app", { "allow-migrate": true }),
       constraints: APP.constraints + prefer("app", "n2", 0, `resource-discovery="${discovery}"`),
       properties: { "pause-tolerance": "2s", "stonith-max-attempts": 1_000 },
@@ -446,7 +437,7 @@ describe.each([6, 7, 8])("the target of an interrupted migration, at feature lev
 });
 
 test("a migration is in the log before it begins, also after an adopted probe", () => {
-  const site = settled(8, { ...APP, resources: primitive("app", { "allow-migrate": true }) });
+  const site = settled({ ...APP, resources: primitive("app", { "allow-migrate": true }) });
   site.lead(site.node("n1"));
   const recorded = [];
   site.takesMs = (call) => {
@@ -462,7 +453,7 @@ test("a migration is in the log before it begins, also after an adopted probe", 
 });
 
 test("a DC that cannot commit its transition begins no migration", () => {
-  const site = settled(8, { ...APP, resources: primitive("app", { "allow-migrate": true }) });
+  const site = settled({ ...APP, resources: primitive("app", { "allow-migrate": true }) });
   const n1 = site.node("n1");
   site.lead(n1);
   const { lastChange } = n1.engine.replica;

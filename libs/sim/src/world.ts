@@ -624,7 +624,7 @@ export class World implements Environment {
   }
 }
 
-/** Makes the nodes of a new cluster take each other for an older version. */
+/** Makes the nodes of a new cluster take each other for the release of this level. */
 function withFoundingLevel(packet: Packet, featureLevel: number | undefined): Packet {
   if (featureLevel === undefined || packet.kind !== "hello" || packet.hello.initialised)
     return packet;

@@ -8,7 +8,7 @@ import { type LeaseStatus, WatchdogCore, type WatchdogNoticeRequest } from "./wa
  * - `ask`: a tick that queries the cluster. `commit`: the notice in that query is committed.
  * - `member`, `sentenced`: an answer, with the committed notice.
  */
-function trace(devices: number, script: string, acceptsSbd = true): string {
+function trace(devices: number, script: string): string {
   const core = new WatchdogCore({ leaseMs: 10_000, timeoutMs: 5_000, sbdDeviceCount: devices });
   let nowMs = 0;
   let asked: WatchdogNoticeRequest = { number: 0, resetsWithinMs: null };
@@ -35,11 +35,7 @@ function trace(devices: number, script: string, acceptsSbd = true): string {
     if (verb === "notice?") found.push(asked.sbd?.replaceAll(/(\d)\1{35}:7/g, "$1") ?? "plain");
     if (verb === "member" || verb === "sentenced") {
       const { resetsWithinMs: announcedMs, sbd } = committed;
-      const notice = {
-        announcedMs,
-        acceptsSbd,
-        ...(sbd === undefined ? {} : { announcedSbd: sbd }),
-      };
+      const notice = { announcedMs, ...(sbd === undefined ? {} : { announcedSbd: sbd }) };
       const standing: LeaseStatus = verb;
       core.step({ kind: "answer", askedAtMs: nowMs, standing, ...notice }, nowMs);
     }
@@ -105,7 +101,3 @@ test.each([
     want: "12000ms/1/0 starved starved",
   },
 ])("$name", ({ devices, script, want }) => expect(trace(devices, script)).toBe(want));
-
-test("below the feature level of SBD, the node only has its lease", () => {
-  expect(trace(1, `claim:0 ${SETTLE} notice? +60000 clear:0 fed?`, false)).toBe("plain starved");
-});

@@ -19,27 +19,21 @@ export class MailboxLease {
   readonly #reads = new Map<string, { readonly slot: number; readonly atMs: MonotonicMs }>();
   #announced: SbdWatch | null = null;
   #announcedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
-  #isAccepted = false;
 
   constructor(deviceCount: number) {
     this.#deviceCount = deviceCount;
   }
 
-  /** True if the node has SBD devices, and the cluster's feature level allows them. */
+  /** True if the node has SBD devices, and the cluster has said which of them it knows. */
   get isWanted(): boolean {
-    return this.#deviceCount > 0 && this.#isAccepted;
+    return this.#deviceCount > 0 && this.#announcedAtMs > Number.NEGATIVE_INFINITY;
   }
 
   /** Call for each answer that shows no fence intent for this boot. */
-  onAnswer(answer: {
-    readonly askedAtMs: MonotonicMs;
-    readonly acceptsSbd?: boolean;
-    readonly announcedSbd?: string;
-  }): void {
+  onAnswer(answer: { readonly askedAtMs: MonotonicMs; readonly announcedSbd?: string }): void {
     if (answer.askedAtMs < this.#announcedAtMs) return;
     this.#announcedAtMs = answer.askedAtMs;
     this.#announced = parseSbdWatch(answer.announcedSbd ?? "");
-    this.#isAccepted ||= answer.acceptsSbd === true;
   }
 
   onClaimed(device: number, mailbox: SbdMailbox): void {

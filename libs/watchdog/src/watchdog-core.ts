@@ -49,8 +49,6 @@ export interface WatchdogNoticeRequest {
 
 /** The SBD fields of the policy-engine's reply to a watchdog query. */
 export interface SbdAnswer {
-  /** True if the cluster's feature level allows a notice that names SBD devices. */
-  readonly acceptsSbd?: boolean;
   /** The SBD part of this boot's notice according to the replicated state, if it has one. */
   readonly announcedSbd?: string;
   /** The last known boot of each node. Absent unless the query names SBD devices. */

@@ -65,11 +65,11 @@ test("a service's progress counts only while its end would be noticed", async ()
   expect(inputs).toEqual(["progress executor", "ended executor"]);
 });
 
-test("progress counts for an executor of 0.1.0, whose stream has no name", async () => {
+test("the stream of another client does not make an executor's progress count", async () => {
   const { inputs, report, watch } = await start();
   await watch(0);
   await report();
-  expect(inputs).toEqual(["progress executor"]);
+  expect(inputs).toEqual([]);
 });
 
 test("a record counts only if it was written during the service's stream", async () => {

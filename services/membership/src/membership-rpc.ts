@@ -31,7 +31,7 @@ import {
 type Part = Extract<MembershipInput, { kind: "progress" }>["part"];
 
 interface Watcher {
-  /** Null for other clients, and for the services of 0.1.0, which do not name themselves. */
+  /** Null for other clients. */
   readonly part: Part | null;
   readonly omitsSamePeers: boolean;
   readonly hasOffer: boolean;
@@ -86,7 +86,7 @@ export function createMembershipRpc({
   // Only the end of its stream shows that a service has exited. Progress that arrives outside the
   // stream's lifetime would make a stopped service look hung, which gives it no time to restart.
   const mayBeWatching = (sender: Part): boolean =>
-    [...watchers.values()].some(({ part }) => part === sender || part === null);
+    [...watchers.values()].some(({ part }) => part === sender);
   const offeredTo = (sender: Part): Watcher | null => {
     for (const watcher of watchers.values())
       if (watcher.part === sender && watcher.hasOffer) return watcher;

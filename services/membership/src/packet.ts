@@ -8,10 +8,7 @@ import type { Beat } from "@quorate/membership";
 import { SEAL_BYTES, type RingSeal } from "@quorate/runtime";
 import { type HeartbeatReader, decodeHeartbeat, encodeHeartbeat } from "@quorate/wire";
 
-/**
- * The packet size limit. In a cluster of 64 nodes with 63-character names, a heartbeat takes 17
- * KiB. Older releases had an 8 KiB limit, which allows only about 50 such nodes.
- */
+/** In a cluster of 64 nodes with 63-character names, a heartbeat takes 17 KiB. */
 export const PACKET_BYTES_MAX: number = 20 * 1_024;
 
 export type Opened =

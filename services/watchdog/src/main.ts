@@ -68,7 +68,6 @@ await runUntilSignal({
           announcedMs: answer.announcedMs ?? null,
           leastLeaseMs: answer.leastLeaseMs ?? 0,
           resetsWithinMsMax: answer.resetsWithinMsMax ?? Number.POSITIVE_INFINITY,
-          acceptsSbd: answer.acceptsSbd === true,
           bootIds: answer.bootIds,
           ...(announcedSbd === null ? {} : { announcedSbd }),
         };

@@ -1,4 +1,4 @@
-/** Checks the labels `failure-domains`. It only warns, because older releases accept any value. */
+/** Checks the labels `failure-domains`. It only warns, because a stored CIB may have any value. */
 import {
   DOMAINS_MAX,
   DOMAINS_SYNTAX,

@@ -1,11 +1,6 @@
 import { expect, test } from "vitest";
 import { parseCib } from "../cib.ts";
-import {
-  unfinishedUpgradeErrors,
-  liveErrors,
-  runtimeWarnings,
-  shutdownLockUpgradeErrors,
-} from "./unsupported-features.ts";
+import { liveErrors, runtimeWarnings } from "./unsupported-features.ts";
 
 const primitive = (id: string, inner = ""): string =>
   `<primitive id="${id}" class="ocf" provider="test" type="Dummy">${inner}</primitive>`;
@@ -62,21 +57,15 @@ test.each([
 });
 
 test.each([
-  {
-    name: "shutdown-lock",
-    value: "true",
-    want: [expect.stringContaining("not available until all nodes are upgraded")],
-  },
-  { name: "shutdown-lock", value: "false", want: [] },
-  { name: "priority-fencing-delay", value: "15s", want: [] },
-])("the option $name=$value during an upgrade", ({ name, value, want }) => {
+  { name: "shutdown-lock", value: "true" },
+  { name: "priority-fencing-delay", value: "15s" },
+])("the option $name=$value is supported", ({ name, value }) => {
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config><cluster_property_set id="o"><nvpair id="o-1" name="${name}" value="${value}"/></cluster_property_set></crm_config><nodes/><resources/><constraints/></configuration><status/></cib>`,
   );
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
   const { root } = parsed.value.cib;
   expect(liveErrors(root)).toEqual([]);
-  expect(shutdownLockUpgradeErrors(root).map(({ message }) => message)).toEqual(want);
 });
 
 test("warns about agents that need Corosync and about no-quorum-policy=ignore", () => {
@@ -92,20 +81,4 @@ test("warns about agents that need Corosync and about no-quorum-policy=ignore", 
       /^this resource will not start: the kernel lock manager \(DLM\) needs Corosync/,
     ),
   ]);
-});
-
-test("unfencing is rejected until the upgrade is finished", () => {
-  const meta = (id: string, name: string, value: string): string =>
-    `<meta_attributes id="${id}-m"><nvpair id="${id}-n" name="${name}" value="${value}"/></meta_attributes>`;
-  const resources = [
-    primitive("a", meta("a", "requires", "unfencing")),
-    primitive("b", meta("b", "requires", "fencing")),
-    `<primitive id="c" class="stonith" type="fence_scsi">${meta("c", "provides", "unfencing")}</primitive>`,
-  ];
-  const parsed = parseCib(
-    `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources>${resources.join("")}</resources><constraints/></configuration><status/></cib>`,
-  );
-  if (!parsed.ok) throw new Error("the document is valid");
-  const places = unfinishedUpgradeErrors(parsed.value.cib.root).map(({ path }) => path.slice(-17));
-  expect(places).toEqual(['nvpair[@id="a-n"]', 'nvpair[@id="c-n"]']);
 });

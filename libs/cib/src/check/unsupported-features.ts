@@ -7,7 +7,7 @@ import type { Issue } from "@quorate/core";
 import { makeCib } from "../cib.ts";
 import { clusterValue } from "../options/read-option.ts";
 import type { XmlElement } from "../types.ts";
-import { parseBoolean, parseWord } from "../values.ts";
+import { parseWord } from "../values.ts";
 import { attribute, child, descendants } from "../xml/element.ts";
 import { memoized } from "../xml/memoize.ts";
 import { liveIssue } from "./issue-for-element.ts";
@@ -70,46 +70,6 @@ const unsupportedIn = memoized((element): readonly Issue[] => {
   const message = `${problem}; this release supports that only in simulation`;
   return [liveIssue("error", element, message), ...below];
 });
-
-/**
- * Returns the additional errors that apply until a rolling upgrade is finished, in document order.
- * Unfencing is rejected because a DC of an older version would unfence a node repeatedly.
- */
-export function unfinishedUpgradeErrors(root: XmlElement): Issue[] {
-  const configuration = child(root, "configuration") ?? root;
-  const message =
-    "unfencing is not available until all nodes are upgraded; then run `quorate upgrade finish`";
-  return [...descendants(configuration)]
-    .filter((element) => {
-      const name = attribute(element, "name");
-      const isMeant = name === "provides" || name === "requires";
-      const isUnfencing = parseWord(attribute(element, "value"), ["unfencing"]) !== null;
-      return element.name === "nvpair" && isMeant && isUnfencing;
-    })
-    .map((element) => liveIssue("error", element, message));
-}
-
-/** Returns an error for each SBD fence device, for a cluster below the feature level of SBD. */
-export function sbdUpgradeErrors(root: XmlElement): Issue[] {
-  const message =
-    "SBD is not available until all nodes are upgraded; then run `quorate upgrade finish`";
-  return [...descendants(child(root, "configuration") ?? root)]
-    .filter((element) => attribute(element, "class") === "stonith")
-    .filter((element) => ["external/sbd", "fence_sbd"].includes(attribute(element, "type") ?? ""))
-    .map((element) => liveIssue("error", element, message));
-}
-
-/** Returns an error if `shutdown-lock` is on, for a cluster below the feature level that has it. */
-export function shutdownLockUpgradeErrors(root: XmlElement): Issue[] {
-  const message =
-    "shutdown-lock is not available until all nodes are upgraded; " +
-    "then run `quorate upgrade finish`";
-  const options = child(child(root, "configuration") ?? root, "crm_config");
-  return [...(options === null ? [] : descendants(options))]
-    .filter((element) => attribute(element, "name") === "shutdown-lock")
-    .filter((element) => parseBoolean(attribute(element, "value") ?? "") === true)
-    .map((element) => liveIssue("error", element, message));
-}
 
 function liveProblem(element: XmlElement): string | null {
   const is = (name: string, value: string): boolean => attribute(element, name) === value;

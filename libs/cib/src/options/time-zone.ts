@@ -4,8 +4,8 @@
  */
 import { type Issue, zoneAbbreviationWarning } from "@quorate/core";
 import { liveIssue } from "../check/issue-for-element.ts";
-import type { Cib, XmlElement } from "../types.ts";
-import { attribute, child, descendants, withSection } from "../xml/element.ts";
+import type { XmlElement } from "../types.ts";
+import { attribute, child, descendants } from "../xml/element.ts";
 import { memoized } from "../xml/memoize.ts";
 
 export const TIME_ZONE = "time-zone";
@@ -109,25 +109,6 @@ export const localDates: (element: XmlElement) => readonly XmlElement[] = memoiz
         /(?:[T ]|^\d\d:)[\d:]+$/.test(attribute(element, name) ?? ""),
       ));
   return isLocal ? [element] : element.children.flatMap(localDates);
-});
-
-/** Returns the document without `time-zone`, or the same object if it has none. */
-export function withoutTimeZone(cib: Cib): Cib {
-  const configuration = child(cib.root, "configuration");
-  if (configuration === null || zonePairs(cib.root).length === 0) return cib;
-  return { ...cib, root: withSection(cib.root, withoutPairs(configuration)) };
-}
-
-/** Memoized, because the scheduler caches what it has read by the identity of the element. */
-const withoutPairs = memoized((configuration): XmlElement => {
-  const without = (element: XmlElement): XmlElement => ({
-    ...element,
-    children: element.children.filter((one) => !isZonePair(one)).map(without),
-  });
-  const sections = configuration.children.map((one) =>
-    one.name === "crm_config" ? without(one) : one,
-  );
-  return { ...configuration, children: sections };
 });
 
 function zonePairs(root: XmlElement): XmlElement[] {

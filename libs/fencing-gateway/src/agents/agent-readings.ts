@@ -1,7 +1,7 @@
 /**
  * What the nodes have read from the metadata of fence agents that are not in the table. Each node
  * stores its readings in a transient attribute, so every copy of the CIB describes devices alike.
- * Nodes write the attribute from feature level 6 on. Source: docs/adr/0011-fencing.md.
+ * Source: docs/adr/0011-fencing.md.
  */
 import { type XmlElement, child, children, readNvpairs } from "@quorate/cib";
 

@@ -1,7 +1,6 @@
 /**
  * Name of the transient node attribute in which the DC stores the result of the last check of that
- * node's fence devices, so that every node can report the result. Version 0.1.0 treats it as an
- * ordinary attribute.
+ * node's fence devices, so that every node can report the result.
  */
 import type { WallMs } from "@quorate/core";
 

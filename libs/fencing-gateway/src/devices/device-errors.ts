@@ -24,19 +24,6 @@ export function fencingErrors(root: XmlElement): Issue[] {
   );
 }
 
-/**
- * Returns an error for each `redfish` device, for a cluster that may still have older nodes. They
- * lack the driver, and as DC they would not know that such a device reaches only one machine.
- */
-export function redfishUpgradeErrors(root: XmlElement): Issue[] {
-  const error =
-    "cannot have the type redfish until the upgrade is finished. Run `quorate upgrade finish`, " +
-    "or use fence_redfish";
-  return writtenDevices(root)
-    .filter(({ device }) => device.agent === "redfish")
-    .map(({ element }) => deviceIssue("error", element, error));
-}
-
 function agentError(device: FenceDevice): string | null {
   const { refusal } = describeDevice(device);
   return refusal === null ? null : `cannot be used safely: ${refusal}`;

@@ -3,7 +3,7 @@
  * this node's gateway, and stores the readings in a node attribute. Source: ADR 0011.
  */
 import { type XmlElement, child } from "@quorate/cib";
-import { DEVICE_DESCRIPTION_LEVEL, type MonotonicMs } from "@quorate/core";
+import type { MonotonicMs } from "@quorate/core";
 import {
   AGENT_READINGS_ATTRIBUTE,
   type AgentReading,
@@ -40,8 +40,7 @@ export class AgentReader {
 
   tick(): void {
     const { engine, timers } = this.#context;
-    const { cib, featureLevel } = engine.replica;
-    if (featureLevel < DEVICE_DESCRIPTION_LEVEL) return;
+    const { cib } = engine.replica;
     const configuration = child(cib.root, "configuration");
     if (configuration !== this.#seen) this.#agents = agentsToRead(cib.root);
     this.#seen = configuration;

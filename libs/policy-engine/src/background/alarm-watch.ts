@@ -3,13 +3,7 @@
  * log for long enough to raise direct alarms, and notices when the polls stop. Source: ADR 0035.
  */
 import { clusterValue } from "@quorate/cib";
-import {
-  type AlarmStatus,
-  DIRECT_ALARMS_LEVEL,
-  type MonotonicMs,
-  type NodeName,
-  STABLE_UPTIME_MS,
-} from "@quorate/core";
+import { type AlarmStatus, type MonotonicMs, type NodeName, STABLE_UPTIME_MS } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import { type Finding, type ProgressQuery, finding } from "@quorate/health";
 import type { MembershipReport } from "@quorate/membership";
@@ -102,9 +96,7 @@ export class AlarmWatch {
   /** Reports a notifier that is dead, hung or in a crash loop. */
   get findings(): readonly Finding[] {
     if (this.#notifierSilentMs < NOTIFIER_SILENCE_MS) return [];
-    const { node, engine } = this.#context;
-    if (engine.replica.featureLevel < DIRECT_ALARMS_LEVEL) return [];
-    return [finding(NOTIFIER_PROBLEM, { node })];
+    return [finding(NOTIFIER_PROBLEM, { node: this.#context.node })];
   }
 
   tick(): void {
@@ -249,7 +241,6 @@ export class AlarmWatch {
  * Returns null if no member would do better than the DC.
  */
 function substituteOf(replica: Replica): NodeName | null {
-  if (replica.featureLevel < DIRECT_ALARMS_LEVEL) return null;
   const problems = ownProblems(replica);
   const { dc, members } = replica.view;
   for (const faults of [[NOTIFIER_PROBLEM, RECIPIENTS_PROBLEM], [NOTIFIER_PROBLEM]]) {

@@ -18,10 +18,9 @@ class Machine implements CrashReportPorts {
   tests = 0;
   #receipts: { node: string; token: string }[] = [];
 
-  constructor(featureLevel = 6) {
+  constructor() {
     const { bench } = this;
     const { replica } = bench;
-    replica.featureLevel = featureLevel;
     const base = fakeTaskContext({ node: "n1", replica, clock: bench });
     const report = () => ({ ...bench.report, testReceipts: this.#receipts });
     const engine = Object.defineProperty(base.engine, "report", { get: report });
@@ -147,12 +146,6 @@ test("disabling removes the targets and the result", () => {
   expect(machine.status).toEqual(WORKING);
   machine.run(1);
   expect([machine.targets.size, machine.status]).toEqual([0, null]);
-});
-
-test("sends nothing while older nodes may be in the cluster", () => {
-  const machine = new Machine(5);
-  machine.run(5);
-  expect([machine.targets.size, machine.tests]).toEqual([0, 0]);
 });
 
 test("uses a bridge as soon as the administrator allows it", () => {

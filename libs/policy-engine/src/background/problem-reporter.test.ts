@@ -3,13 +3,7 @@
  */
 import { parseCib } from "@quorate/cib";
 import { FEATURE_LEVEL } from "@quorate/core";
-import {
-  type Command,
-  type CommandOutcome,
-  applyCommand,
-  createReplica,
-  transientAttribute,
-} from "@quorate/replica";
+import { type Command, type CommandOutcome, applyCommand, createReplica } from "@quorate/replica";
 import {
   ACCEPTED_DOCUMENT,
   type Finding,
@@ -22,7 +16,6 @@ import { fakeTaskContext } from "../testbed/fake-task-context.ts";
 import { AttributeWriter } from "./attribute-writer.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
 import {
-  ANNOUNCED_PROBLEMS,
   ownProblems,
   problemsNote,
   readProblems,
@@ -137,16 +130,12 @@ test("a problem stays visible during a change of DC, and only until its end", ()
   expect(pass(15)).toEqual([[], [], []]);
 });
 
-test("in a mixed cluster, a new kind of warning is stored so that older nodes skip it", () => {
-  const { replica, decide, pass } = cluster();
-  replica.featureLevel = 6;
-  decide("a", [banned("app"), lack("redundancy/instance", "db", "b")]);
-  pass(70);
-  const note = transientAttribute(replica.cib, "a", ANNOUNCED_PROBLEMS)!;
-  const counted = (all: readonly Finding[]): string[] =>
-    all.flatMap(({ kind, severity }) => (severity === "info" ? [] : kind)).sort();
-  expect(counted(JSON.parse(note))).toEqual(["resource-banned"]);
-  expect(counted(readProblems(note))).toEqual(["redundancy", "resource-banned"]);
+test("a warning that an earlier release has stored as information is read as a warning", () => {
+  const [stored] = JSON.parse(
+    problemsNote([{ ...lack("redundancy/instance", "db", "b"), sinceMs: 0 }])!,
+  );
+  const note = JSON.stringify([{ ...stored, severity: "info", isNewWarning: true }]);
+  expect(readProblems(note)).toMatchObject([{ kind: "redundancy", severity: "warning" }]);
 });
 
 const ended = (events: readonly string[]): string[] =>
@@ -249,13 +238,13 @@ test("a finding with a grace period is announced only if it outlasts that period
 
 const DAY_MS = 86_400_000;
 
-function standbyCluster(featureLevel: number) {
+function standbyCluster() {
   const made = cluster();
   const { replica, apply, decide, pass, clock, events } = made;
   const head = () => ({ atMs: 1, requestId: `t${replica.applied}`, by: "root" });
   const standby = (value: string | null) =>
     apply({ kind: "attribute", ...head(), node: "b", name: "standby", value });
-  replica.featureLevel = featureLevel;
+  replica.featureLevel = FEATURE_LEVEL;
   decide("a", []);
   standby("on");
   return {
@@ -279,7 +268,7 @@ function standbyCluster(featureLevel: number) {
 const IN_STANDBY = [expect.stringMatching(/^cluster.problem: b is in standby.*node online b$/)];
 
 test("standby becomes a warning after a day, also if the DC has changed meanwhile", () => {
-  const { skip, lead, decide } = standbyCluster(FEATURE_LEVEL);
+  const { skip, lead, decide } = standbyCluster();
   expect(skip(0.9 * DAY_MS)).toEqual([]);
   lead("c");
   decide("c", []);
@@ -287,7 +276,7 @@ test("standby becomes a warning after a day, also if the DC has changed meanwhil
 });
 
 test("an acceptance closes the alert, and its expiry opens it again", () => {
-  const { skip, accept } = standbyCluster(FEATURE_LEVEL);
+  const { skip, accept } = standbyCluster();
   skip(DAY_MS);
   accept({ untilMs: 2 * DAY_MS });
   expect(skip(0)).toEqual([expect.stringContaining("Accepted after 24 h")]);
@@ -295,10 +284,8 @@ test("an acceptance closes the alert, and its expiry opens it again", () => {
 });
 
 test("a state from before the upgrade stays accepted, but not once it is set anew", () => {
-  const { skip, accept, standby, replica } = standbyCluster(6);
-  expect(skip(2 * DAY_MS)).toEqual([]);
+  const { skip, accept, standby } = standbyCluster();
   accept({ isInherited: true });
-  replica.featureLevel = FEATURE_LEVEL;
   expect(skip(2 * DAY_MS)).toEqual([]);
   standby(null);
   expect(skip(DAY_MS)).toEqual([]);
@@ -306,7 +293,7 @@ test("a state from before the upgrade stays accepted, but not once it is set ane
   expect(skip(DAY_MS)).toEqual(IN_STANDBY);
 });
 
-test("the problem of an older node keeps its words when the DC records it", () => {
+test("a stored problem without facts keeps its words when the DC records it", () => {
   const { replica, apply } = cluster();
   const old = {
     kind: "bus",

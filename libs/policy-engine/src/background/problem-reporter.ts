@@ -242,7 +242,7 @@ export class ProblemReporter {
   #record(name: string, problems: readonly Recorded[]): void {
     const { engine, node } = this.#context;
     if (engine.replica.nodes.get(node)?.condition !== "member") return;
-    const value = problemsNote(problems, engine.replica.featureLevel);
+    const value = problemsNote(problems);
     if (this.#attributes.get(node, name) !== value)
       this.#attributes.set({ node, name, value, dampenMs: 0 });
   }

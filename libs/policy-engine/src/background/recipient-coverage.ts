@@ -59,7 +59,7 @@ export class RecipientCoverage {
     return [finding(RECIPIENTS_PROBLEM, { node, names, peer: source })];
   }
 
-  /** A node of an older version records nothing, so only nodes that report the problem count. */
+  /** Only the nodes that report the problem count. */
   get missing(): readonly MissingRecipient[] {
     const problems = [...ownProblems(this.#context.engine.replica), ...this.findings];
     const nodes = problems.flatMap(({ kind, node }) =>

@@ -20,8 +20,8 @@ export type CheckReplication = (onDone: (copies: readonly Copy[]) => void) => vo
 export interface ReplicationCheckParts {
   readonly engine: { readonly replica: Pick<Replica, "cib" | "view"> };
   readonly timers: Pick<Timers, "after">;
-  /** Calls `onAnswer` at most once. `older`: the node's release has no such check. */
-  readonly ask: (node: NodeName, onAnswer: (answer: CopyReadings | "older") => void) => void;
+  /** Calls `onAnswer` at most once. */
+  readonly ask: (node: NodeName, onAnswer: (answer: CopyReadings) => void) => void;
 }
 
 export const COPY_ANSWER_MS = 12_000;
@@ -31,7 +31,6 @@ export const COPY_ANSWER_MS = 12_000;
  */
 const CATCH_UP_PAUSES_MS = [100, 900, 2_000];
 const SILENT: CopyReading = { kind: "failed", cause: "its node did not report on it" };
-const OLDER: CopyReading = { kind: "unchecked", cause: "its node runs a release before 0.7.0" };
 
 export function createReplicationCheck(parts: ReplicationCheckParts): CheckReplication {
   return (onDone) => {
@@ -57,11 +56,9 @@ function read(
 ): void {
   if (copies.length === 0) return onRead([]);
   const nodes = new Set(copies.map(({ node }) => node));
-  const answers = new Map<NodeName, CopyReadings | "older">();
-  const readingOf = ({ node, primitive }: CopyId): CopyReading => {
-    const answer = answers.get(node);
-    return answer === "older" ? OLDER : (answer?.[primitive] ?? SILENT);
-  };
+  const answers = new Map<NodeName, CopyReadings>();
+  const readingOf = ({ node, primitive }: CopyId): CopyReading =>
+    answers.get(node)?.[primitive] ?? SILENT;
   let isOver = false;
   const finish = (): void => {
     if (isOver) return;

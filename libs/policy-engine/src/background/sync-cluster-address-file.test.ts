@@ -1,5 +1,5 @@
 import { emptyCib } from "@quorate/cib";
-import { DEFAULT_PORTS, networkText } from "@quorate/core";
+import { FEATURE_LEVEL, DEFAULT_PORTS, networkText } from "@quorate/core";
 import { createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
 import { fakeTaskContext } from "../testbed/fake-task-context.ts";
@@ -14,7 +14,7 @@ const NETWORK = networkOf("n1", "n2");
 
 function bench(node: string) {
   const replica = createReplica(["n1", "n2"], emptyCib());
-  replica.featureLevel = 5;
+  replica.featureLevel = FEATURE_LEVEL;
   replica.view = { ...replica.view, dc: "n1" };
   const clock = { nowMs: 0 };
   const file = { texts: [] as string[], failure: null as unknown };

@@ -9,13 +9,7 @@
  * fencing/. Source: docs/architecture.md; decisions "Authority" and "Recovery".
  */
 import { CLUSTER_STOP_DOCUMENT, type Cib, type DcWork } from "@quorate/cib";
-import {
-  type LogIndex,
-  MANUAL_WORK_LEVEL,
-  type MonotonicMs,
-  type NodeName,
-  type Time,
-} from "@quorate/core";
+import type { LogIndex, MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
@@ -34,7 +28,6 @@ import { DeviceRetries } from "./fencing/device-retries.ts";
 import { FailureDates } from "./transition/failure-dates.ts";
 import type { LocalDistrust } from "./fencing/fence-operation.ts";
 import { GatewayProbes } from "./fencing/gateway-probes.ts";
-import type { UpgradeCheck } from "./fencing/gateway-selection.ts";
 import { type PowerOnContext, PowerOnRetries } from "./fencing/power-on-retries.ts";
 import { RejoiningVoters } from "./fencing/rejoining-voters.ts";
 import type { RecentChecks } from "./fencing/query-suspect-power-state.ts";
@@ -49,7 +42,6 @@ import { CrashLoops } from "./view/crash-loops.ts";
 import { Readmission } from "./view/readmission.ts";
 import { SchedulerTrigger } from "./transition/scheduler-trigger.ts";
 import { isClusterStopped } from "../node-state/stopped-cluster.ts";
-import { withOlderExecutors } from "../snapshot/with-rechecks.ts";
 import { isProblemNote } from "../problems/store-problems-in-attributes.ts";
 import { isPrivateNote } from "../node-state/private-attributes.ts";
 import { isDeviceCheckRecord } from "../device-checks/check-schedule.ts";
@@ -96,7 +88,6 @@ export class Dc {
   readonly #replica: Replica;
   readonly #stores: PeerStores;
   readonly #liveness: Liveness;
-  readonly #isUpgraded: UpgradeCheck;
   readonly #rejoining: RejoiningVoters;
   readonly #transitions: TransitionController;
   readonly #fencedNodes: FencedNodeMonitor = new FencedNodeMonitor();
@@ -117,13 +108,11 @@ export class Dc {
     stores: PeerStores;
     liveness: Liveness;
     distrusted: LocalDistrust;
-    isUpgraded: UpgradeCheck;
   }) {
     this.#config = options.config;
     this.#replica = options.replica;
     this.#stores = options.stores;
     this.#liveness = options.liveness;
-    this.#isUpgraded = options.isUpgraded;
     this.#cibBefore = options.replica.cib;
     const { node, session, nodeActionLimit } = options.config;
     this.#rejoining = new RejoiningVoters(this.#replica, this.#config.initialDeadTimeMs);
@@ -215,7 +204,6 @@ export class Dc {
         replica,
         liveness,
         recentChecks,
-        isUpgraded: this.#isUpgraded,
         emit,
       }),
       stoppedNodes: new StoppedNodeWatch({ node, name, replica, recentChecks, emit }),
@@ -390,7 +378,6 @@ export class Dc {
         this.#onChange(leading, command, outcome, time);
         break;
       case "featureLevel":
-        leading.executors.reclaimUncovered();
         this.#want("the feature level was raised");
         break;
       case "cibPatch":
@@ -522,11 +509,8 @@ export class Dc {
       return;
     if (clusterStop.isGathering(report, this.#stores, time.nowMs)) return;
     const transition = this.#transitions.nextTransition;
-    const older = [...this.#replica.nodes.keys()].filter(
-      (node) => !this.#isUpgraded(node, MANUAL_WORK_LEVEL),
-    );
     const known = this.#transitions.schedulerInput(time, suspectMembers.unresponsive.view);
-    const input = leading.dampening.asBefore(withOlderExecutors(known, older));
+    const input = leading.dampening.asBefore(known);
     const cib = leading.failureDates.corrected(input, this.#replica.nodes.keys(), time);
     schedulerTrigger.ask({ cib, transition }, time);
   }
@@ -590,7 +574,6 @@ export class Dc {
       authority,
       heartbeats: this.#lastHeartbeats,
       gateways: suspectMembers.responsive,
-      isUpgraded: this.#isUpgraded,
       awaitsAdmission: (node, { nowMs }) =>
         this.#report !== null && this.#rejoining.isAwaited(node, this.#report, nowMs),
     };
@@ -600,7 +583,6 @@ export class Dc {
     return {
       authority: { term, view: this.#replica.view.id },
       members: suspectMembers.responsive,
-      isUpgraded: this.#isUpgraded,
     };
   }
 

@@ -1,6 +1,6 @@
 /** Checks that the scheduler acts on what the replica records for `crm_resource --fail`. */
 import { parseCib } from "@quorate/cib";
-import { FAILURE_REQUEST, FAILURE_REQUEST_LEVEL } from "@quorate/core";
+import { FAILURE_REQUEST, FEATURE_LEVEL } from "@quorate/core";
 import { type Command, applyCommand, createReplica } from "@quorate/replica";
 import { schedule } from "@quorate/scheduler";
 import { expect, test } from "vitest";
@@ -13,7 +13,7 @@ test("a resource is restarted once after a failure request, even in the second o
     <constraints/></configuration><status/></cib>`);
   if (!parsed.ok) throw new Error("the CIB has errors");
   const replica = createReplica(["a"], parsed.value.cib);
-  replica.featureLevel = FAILURE_REQUEST_LEVEL;
+  replica.featureLevel = FEATURE_LEVEL;
   let [index, callId] = [0, 0];
   const apply = (command: object): void => {
     const whole = { atMs: 5_000, node: "a", session: "S", requestId: `r${index}`, ...command };

@@ -1,4 +1,5 @@
 /** Tests how a cluster learns what its fence devices do, and what it reports about them. */
+import { FEATURE_LEVEL } from "@quorate/core";
 import { parseCib, parseXml } from "@quorate/cib";
 import { describeDevice, fenceDevices, fencePlan } from "@quorate/fencing-gateway";
 import { applyCommand, changeNodeState, createReplica } from "@quorate/replica";
@@ -28,7 +29,7 @@ const ban = (id, node) =>
   `<rsc_location id="${id}-${node}" rsc="${id}" node="${node}" score="-INFINITY"/>`;
 const declared = (actions) => ({ actions: actions.split(" "), isOnAutomatic: false });
 
-function cluster({ resources, constraints = "", level = 6, nodes = ["a", "b", "c"] }) {
+function cluster({ resources, constraints = "", level = FEATURE_LEVEL, nodes = ["a", "b", "c"] }) {
   const mode = `<cluster_property_set id="o">
     <nvpair id="o1" name="two-node" value="${nodes.length === 2}"/></cluster_property_set>`;
   const parsed = parseCib(`<cib admin_epoch="0" epoch="0" num_updates="0"><configuration>
@@ -59,13 +60,11 @@ function readerOf(replica) {
 
 const effectOf = ({ cib }) => describeDevice(fenceDevices(cib.root)[0]).effect;
 
-test("metadata describes an unlisted agent from level 6 on, also once it is unreadable", () => {
-  const replica = cluster({ resources: device("d", "fence_own"), level: 5 });
+test("metadata describes an unlisted agent, also once it is unreadable", () => {
+  const replica = cluster({ resources: device("d", "fence_own") });
   const read = readerOf(replica);
   const fabric = { outcome: "succeeded", declared: declared("status") };
-  read(fabric);
   expect(effectOf(replica)).toBe("ends-boot");
-  replica.featureLevel = 6;
   read(fabric);
   expect(effectOf(replica)).toBe("isolates");
   read({ outcome: "succeeded" });
@@ -135,16 +134,6 @@ test.each([
   const operation = { kind: "replace", section: "resources", xml, force: false };
   const replica = cluster({ resources: "", nodes: ["a", "b"] });
   expect(admitCibOperation(replica, operation).error).toEqual([expect.stringMatching(want)]);
-});
-
-test("the type redfish is refused while a node may run an earlier release", () => {
-  const admit = (agent, level) => {
-    const xml = `<resources>${device("d", agent, "ip=x pcmk_host_list=a")}</resources>`;
-    const operation = { kind: "replace", section: "resources", xml, force: false };
-    return admitCibOperation(cluster({ resources: "", level }), operation);
-  };
-  expect(admit("redfish", 5).error).toEqual([expect.stringContaining("quorate upgrade finish")]);
-  expect([admit("redfish", 6).ok, admit("fence_redfish", 5).ok]).toEqual([true, true]);
 });
 
 test("a fence test does not blame a device that serves other nodes only", () => {
@@ -239,11 +228,8 @@ test.each([
   expect(steps.map(({ target }) => target)).toEqual(want);
 });
 
-test("a device with its own list is a second choice only from level 6 on", () => {
+test("a device with its own list is a second choice", () => {
   const resources = device("vm", "fence_pve", "ip=x") + device("pdu", "fence_apc");
-  const idsAt = (level) =>
-    fencePlan(planQuery(cluster({ resources, level }), "c"))
-      .flat(2)
-      .map(({ id }) => id);
-  expect([idsAt(5), idsAt(6)]).toEqual([["pdu"], ["pdu", "vm"]]);
+  const plan = fencePlan(planQuery(cluster({ resources }), "c"));
+  expect(plan.flat(2).map(({ id }) => id)).toEqual(["pdu", "vm"]);
 });

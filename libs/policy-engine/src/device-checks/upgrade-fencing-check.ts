@@ -14,9 +14,9 @@ import {
   isTwoNodeCib,
   switchingLevels,
   peerFencingPlan,
+  withoutBans,
 } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
-import { devicesInEffect } from "../fence-state/fence-planning.ts";
 
 /** Returns one line for each node that would lose its fencing. */
 export function fencingLostByUpgrade(
@@ -25,7 +25,7 @@ export function fencingLostByUpgrade(
 ): readonly string[] {
   const { cib, featureLevel, nodes } = replica;
   if (featureLevel >= DEVICE_DESCRIPTION_LEVEL || !isFencingEnabled(cib.root)) return [];
-  const before = devicesInEffect(replica);
+  const before = withoutBans(fenceDevices(cib.root));
   const after = fenceDevices(cib.root, readings);
   const lossOf = (target: NodeName): string | null => {
     const canFence = (devices: readonly FenceDevice[]): boolean =>

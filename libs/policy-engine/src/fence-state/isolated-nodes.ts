@@ -4,8 +4,8 @@ import { allFenceDevices, provesBootEnded } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
 
 /**
- * True if the node's current boot was fenced by isolation. A log below feature level 6 does not
- * record that, so the devices in the ledger are looked up instead.
+ * True if the node's current boot was fenced by isolation. A stored fencing from before feature
+ * level 6 does not record that, so its devices are looked up instead.
  */
 export function isIsolated({ cib, nodes, fences }: Replica, node: NodeName): boolean {
   const record = nodes.get(node);

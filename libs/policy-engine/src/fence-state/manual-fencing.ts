@@ -21,10 +21,7 @@ import { leftRunning, stoppedNodeFencing } from "../node-state/stopped-nodes.ts"
 
 type AttributeChange = Extract<Command, { kind: "attribute" }>;
 
-/**
- * Returns the log command that requests the fencing. Older versions ignore the command's `order`
- * field, and use `stonith-action` as the action.
- */
+/** Returns the log command that requests the fencing. */
 export function fenceRequest(
   order: FenceOrder,
   about: Pick<AttributeChange, "atMs" | "requestId" | "node">,

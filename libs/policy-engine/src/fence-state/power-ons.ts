@@ -84,11 +84,6 @@ export function failedDrill({ drills }: Replica, node: NodeName): FenceDrillResu
   return last?.outcome === "failed" ? last : undefined;
 }
 
-/** True if a DC has followed up this reboot. One of an earlier release does not. */
-export function isRecorded(replica: Replica, { fenceId }: FenceRecord): boolean {
-  return linesOf(replica).some((line) => line.split(" ")[2] === fenceId);
-}
-
 /** True if nothing has happened to the node since this fencing: no intent, confirmation or join. */
 export function isLatestEvent({ nodes, fences }: Replica, fence: FenceRecord): boolean {
   const record = nodes.get(fence.target);

@@ -9,10 +9,8 @@ const crash = {
 const OPTIONS = { "pause-tolerance": "10s", "crash-reports": "true" };
 const WAITS = { leftMs: 9_600, endedBy: null };
 
-function bench(options: Readonly<Record<string, string>> = {}, featureLevel = 6): LivenessBench {
-  const made = new LivenessBench({ ...OPTIONS, ...options });
-  made.replica.featureLevel = featureLevel;
-  return made;
+function bench(options: Readonly<Record<string, string>> = {}): LivenessBench {
+  return new LivenessBench({ ...OPTIONS, ...options });
 }
 
 test("a crash ends the wait for a node that a majority suspects", () => {
@@ -29,7 +27,6 @@ test("a crash ends the wait for a node that a majority suspects", () => {
 
 test.each([
   ["crash reports are disabled", bench({ "crash-reports": "false" })],
-  ["an older node may become DC", bench({}, 5)],
   ["fencing is disabled", bench({ "stonith-enabled": "false" })],
 ])("a crash ends no wait if %s", (_, b) => {
   b.see({ ...SILENT, crash });

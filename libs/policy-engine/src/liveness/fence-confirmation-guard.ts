@@ -70,7 +70,6 @@ export class RecentContacts {
 
 /** Returns the entry that the leader commits in place of a rejected confirmation. */
 export function refusedConfirmation(command: Confirmation, why: string): Confirmation {
-  // Older versions ignore the `refused` field, but still reject the entry, because `target` is set
-  // to a name that no node has
+  // The entry is rejected when it is applied, because no node has this name
   return { ...command, target: `${command.target} that is off: ${why}`, refused: why };
 }

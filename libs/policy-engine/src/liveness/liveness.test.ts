@@ -291,13 +291,6 @@ describe("an announced pause", () => {
 });
 
 describe("without fencing a node does not wait for quorum longer than the majority may", () => {
-  test("not at all while a release before 0.4.0 may be the DC", () => {
-    const b = bench("30s", { "stonith-enabled": "false" });
-    b.replica.featureLevel = 4;
-    b.see({}, { hasQuorum: false });
-    expect(b.liveness.quorumWaitLeftMs).toBe(0);
-  });
-
   test("only briefly for an announced pause", () => {
     const b = bench(null, { "stonith-enabled": "false" });
     b.announce("n1", 120_000);

@@ -2,7 +2,7 @@
  * This node's own losses of quorum: how long it waits before it applies `no-quorum-policy`, and
  * which peers it has not reached since quorum returned. Source: decision "Suspects".
  */
-import { type NodeName, OUTAGE_EVENTS_LEVEL } from "@quorate/core";
+import type { NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
@@ -63,15 +63,13 @@ export class QuorumLoss {
    * Measures the wait as the majority measures this node's silence, so that the node starts to stop
    * its resources no later than the majority declares it lost.
    */
-  waitLeftMs({ cib, featureLevel }: Replica, limits: QuorumWaitLimits): number {
+  waitLeftMs({ cib }: Replica, limits: QuorumWaitLimits): number {
     if (this.#durationMs === null) return 0;
     const { toleranceMs, announcedMs, deadTimeMs } = limits;
     const silentMs = this.#durationMs + deadTimeMs;
     if (isFencingEnabled(cib.root)) return Math.max(toleranceMs - silentMs, announcedMs);
     // Without fencing, a resource may run twice until this node stops its copy, so keep the wait
-    // short. A DC of an older version does not wait for this node at all, and the majority may time
-    // an announced pause differently.
-    if (featureLevel < OUTAGE_EVENTS_LEVEL) return 0;
+    // short. The majority may time an announced pause differently.
     const resumeMs = Math.min(announcedMs, UNFENCED_RESUME_MS - silentMs);
     return Math.max(toleranceMs - silentMs, resumeMs, 0);
   }

@@ -67,10 +67,7 @@ export class ProxyHeartbeats {
    * True if the membership report stream has closed, and no membership process has reported since.
    */
   #isDown = false;
-  /**
-   * When the membership service last sent a liveness signal, or null if it has sent none. Version
-   * 0.1.0 never sends such signals.
-   */
+  /** When the membership service last sent a liveness signal, or null if it has sent none. */
   #aliveAtMs: MonotonicMs | null = null;
   #sentSinceAlive = 0;
 

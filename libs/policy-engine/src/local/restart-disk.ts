@@ -1,12 +1,12 @@
 /** A restart without quorum may mount only the disk that its holder has in the ledger. */
-import { DISK_LEVEL, type NodeName } from "@quorate/core";
+import type { NodeName } from "@quorate/core";
 import { DISK_META, NO_DISK, type Operation } from "@quorate/executor";
 import { usesDisk } from "@quorate/ocf";
 import { type Replica, holdersOf } from "@quorate/replica";
 
 export function withHeldDisk(operation: Operation, replica: Replica, node: NodeName): Operation {
   const { task, agent, resource, meta } = operation;
-  if (task !== "start" || !usesDisk(agent) || replica.featureLevel < DISK_LEVEL) return operation;
+  if (task !== "start" || !usesDisk(agent)) return operation;
   const holder = holdersOf(replica.ledger, resource).find(
     (one) => one.resource === resource && one.node === node && one.grant === undefined,
   );

@@ -1,11 +1,11 @@
 /**
  * Finds the nodes that were lost for a crash loop of their executors. The reason in the log is the
- * record, so every DC knows of them, at every feature level.
+ * record, so every DC knows of them.
  */
 import type { WallMs } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 
-/** Stored in the log since release 0.6.0, and so must not be reworded. */
+/** Stored in the log, and so must not be reworded. */
 export const CRASH_LOOP_REASON = "its executor kept restarting";
 
 const HOUR_MS = 3_600_000;

@@ -1,6 +1,6 @@
 /** Queries on the replica for two-node mode. Source: docs/adr/0029-two-nodes.md. */
 import { clusterValue } from "@quorate/cib";
-import { type NodeName, TWO_NODE_LEVEL } from "@quorate/core";
+import type { NodeName } from "@quorate/core";
 import { type MemberList, type Replica, hasCaughtUpMark, hasFenceIntent } from "@quorate/replica";
 import type { NodeBoot } from "./watchdog-reset-promise.ts";
 
@@ -12,11 +12,11 @@ export interface TwoNodeQuery {
 
 /** Returns the other member if two-node mode is active, otherwise null. */
 export function twoNodePeer(
-  { cib, featureLevel }: Pick<Replica, "cib" | "featureLevel">,
+  { cib }: Pick<Replica, "cib">,
   { node, members, witnesses = [] }: TwoNodeQuery,
 ): NodeName | null {
   const names = Object.keys(members);
-  if (names.length !== 2 || !names.includes(node) || featureLevel < TWO_NODE_LEVEL) return null;
+  if (names.length !== 2 || !names.includes(node)) return null;
   if (names.some((name) => witnesses.includes(name)) || !clusterValue(cib, "two-node")) return null;
   return names.find((name) => name !== node)!;
 }

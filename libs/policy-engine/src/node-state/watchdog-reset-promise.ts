@@ -12,7 +12,7 @@ import {
   parseSbdWatch,
   sbdWatchText,
 } from "@quorate/cib";
-import { type BootId, type NodeName, SBD_LEVEL, type WallMs } from "@quorate/core";
+import type { BootId, NodeName, WallMs } from "@quorate/core";
 import {
   type LeaseBounds,
   type LeaseStatus,
@@ -34,6 +34,8 @@ export interface NodeBoot {
 }
 
 export interface WatchdogView extends LeaseBounds, SbdAnswer {
+  /** Without it, a watchdog service of 0.8.0 names no SBD devices in its notice. */
+  readonly acceptsSbd: true;
   readonly standing: LeaseStatus;
   /**
    * The time within which the watchdog has promised to reset the node, or null if the watchdog has
@@ -54,7 +56,7 @@ export function watchdogView(replica: Replica, { node, bootId }: NodeBoot): Watc
     standing: leaseStatusOf(replica, { node, bootId }),
     announcedMs,
     ...leaseBounds(replica.cib.root),
-    ...(replica.featureLevel >= SBD_LEVEL ? { acceptsSbd: true } : {}),
+    acceptsSbd: true,
     ...(sbd === undefined ? {} : { announcedSbd: sbdWatchText(sbd) }),
   };
 }
@@ -91,8 +93,7 @@ export function watchdogNotice(
   if (standing !== "member" && standing !== "left") return null;
   const { sbd } = noticeRequest;
   // Never record a notice without its SBD part, because the watchdog alone would then be trusted
-  if (sbd !== undefined && (replica.featureLevel < SBD_LEVEL || parseSbdWatch(sbd) === null))
-    return null;
+  if (sbd !== undefined && parseSbdWatch(sbd) === null) return null;
   // The first queries of a restarted service name no notice. The device is still armed, and without
   // the notice SBD could not fence the node
   const isRestart = noticeRequest.number === 0;

@@ -8,7 +8,7 @@ import {
   withAttribute,
   withSection,
 } from "@quorate/cib";
-import { INTERLOCK_LEVEL, QuorateError, type QuorateErrorCode } from "@quorate/core";
+import { LOWEST_LEVEL, QuorateError, type QuorateErrorCode } from "@quorate/core";
 import { strandedFindings } from "@quorate/health";
 import {
   type Command,
@@ -94,7 +94,7 @@ export function simulatedReplica(
     const { error } = applyCommand(replica, index, command);
     if (error !== null) throw new QuorateError(error.code as QuorateErrorCode, error.message);
     // Unless the caller has set it, this replica does not have the cluster's feature level
-    if (replica.featureLevel < INTERLOCK_LEVEL)
+    if (replica.featureLevel < LOWEST_LEVEL)
       replica.deletions = ordersDeletions
         ? replica.deletions.map((one) => ({ ...one, sparesUsers: false }))
         : [];

@@ -1,9 +1,9 @@
 /**
- * Stores problems as JSON lists in transient attributes, which every Quorate version replicates.
+ * Stores problems as JSON lists in transient attributes.
  * Each node records its own problems, and the DC records the cluster problems for which it has
  * raised events.
  */
-import { CRASH_REPORTS_ATTRIBUTE, HEALTH_LEVEL, type NodeName } from "@quorate/core";
+import { CRASH_REPORTS_ATTRIBUTE, type NodeName } from "@quorate/core";
 import {
   CATALOGUE,
   type Recorded,
@@ -11,7 +11,6 @@ import {
   compareRecorded,
   distinct,
   entryName,
-  entryOf,
   findingNamed,
   fromOlderProblem,
   parseList,
@@ -30,15 +29,12 @@ const PROBLEMS_MAX = 50;
 const TEXT_MAX = 400;
 
 interface Stored extends Recorded {
-  /** Set for a warning that is stored as `info`, so that `crm_mon -s` before 0.6.0 skips it. */
+  /** Marks a warning that was stored as `info`, below feature level 7. */
   readonly isNewWarning?: true;
 }
 
 /** Returns the attribute value, or null if there are no problems. */
-export function problemsNote(
-  problems: readonly Recorded[],
-  featureLevel: number = HEALTH_LEVEL,
-): string | null {
+export function problemsNote(problems: readonly Recorded[]): string | null {
   if (problems.length === 0) return null;
   const maskedLast = (a: Recorded, b: Recorded): number =>
     Number(a.isMasked === true) - Number(b.isMasked === true) || compareRecorded(a, b);
@@ -51,16 +47,12 @@ export function problemsNote(
       one.slice(0, TEXT_MAX),
     ]);
     const parts = { reason, facts: Object.fromEntries(facts), isFlapping };
-    const stored = { kind, severity, node, resource, text, sinceMs, isMasked, ...parts };
-    const { legacy = "problem" } = entryOf(problem);
-    const isNewWarning =
-      featureLevel < HEALTH_LEVEL && severity === "warning" && legacy !== "problem";
-    return isNewWarning ? { ...stored, severity: "info", isNewWarning } : stored;
+    return { kind, severity, node, resource, text, sinceMs, isMasked, ...parts };
   });
   return JSON.stringify(noted);
 }
 
-/** Skips entries that cannot be parsed. Older versions thereby skip those of severity `info`. */
+/** Skips entries that cannot be parsed. */
 export function readProblems(note: string | null): readonly Recorded[] {
   return parseList<Stored>(note)
     .filter(isWellFormed)

@@ -2,7 +2,7 @@ import { applyLoggedOperation, clusterOption, emptyCib, serializeCib } from "@qu
 import { expect, test } from "vitest";
 import { admitCibOperation } from "./cib-admission.ts";
 
-const STATE = { cib: emptyCib(), featureLevel: 1 };
+const STATE = { cib: emptyCib() };
 
 test("a document of Pacemaker 3 is proposed in the schema that every version reads", () => {
   const xml = serializeCib(STATE.cib).replace("pacemaker-3.9", "pacemaker-4.0");

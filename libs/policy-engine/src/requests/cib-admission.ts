@@ -10,30 +10,19 @@ import {
   applyOperation,
   attribute,
   inStoredSchema,
-  unfinishedUpgradeErrors,
   liveErrors,
   parseXml,
   pauseToleranceErrors,
   replacesDocument,
-  sbdUpgradeErrors,
   timeZoneErrors,
-  shutdownLockUpgradeErrors,
 } from "@quorate/cib";
-import {
-  type Issue,
-  type Result,
-  CIB_PATCH_LEVEL,
-  REDFISH_LEVEL,
-  SBD_LEVEL,
-  UNFENCING_LEVEL,
-  SHUTDOWN_LOCK_LEVEL,
-} from "@quorate/core";
-import { fencingErrors, redfishUpgradeErrors } from "@quorate/fencing-gateway";
+import type { Issue, Result } from "@quorate/core";
+import { fencingErrors } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
 import { watchdogErrors } from "@quorate/watchdog";
 import { asReadNow, configurationText } from "./full-cib-replacement.ts";
 
-type State = Pick<Replica, "cib" | "featureLevel">;
+type State = Pick<Replica, "cib">;
 
 export interface AdmittedOperation {
   readonly operation: CibOperation;
@@ -65,12 +54,11 @@ export function admitCibOperation(
  * checks are slow. Other operations are logged as they are, and so conflict with no other change.
  */
 export function isLoggedAsPatch(
-  { featureLevel, lastChange }: Pick<Replica, "featureLevel" | "lastChange">,
+  { lastChange }: Pick<Replica, "lastChange">,
   operation: CibOperation,
   { isSlowToCheck = false }: { readonly isSlowToCheck?: boolean } = {},
 ): boolean {
-  if (featureLevel < CIB_PATCH_LEVEL || lastChange.atMs === 0) return false;
-  if (operation.section === "status") return false;
+  if (lastChange.atMs === 0 || operation.section === "status") return false;
   return replacesDocument(operation) || isSlowToCheck;
 }
 
@@ -81,13 +69,9 @@ export function addedProblems(state: State, changed: Cib): readonly string[] {
   return problems.filter((line) => !existing.has(line));
 }
 
-function problemsOf({ root }: Cib, { cib, featureLevel }: State): readonly string[] {
+function problemsOf({ root }: Cib, { cib }: State): readonly string[] {
   return [
     ...liveErrors(root),
-    ...(featureLevel < UNFENCING_LEVEL ? unfinishedUpgradeErrors(root) : []),
-    ...(featureLevel < SBD_LEVEL ? sbdUpgradeErrors(root) : []),
-    ...(featureLevel < SHUTDOWN_LOCK_LEVEL ? shutdownLockUpgradeErrors(root) : []),
-    ...(featureLevel < REDFISH_LEVEL ? redfishUpgradeErrors(root) : []),
     ...watchdogErrors(root, cib.root),
     ...fencingErrors(root),
     ...pauseToleranceErrors(root),

@@ -3,15 +3,11 @@
  * a rejection. Reads wait until this node has applied everything that the cluster has committed.
  */
 import {
-  DOCUMENTS_LEVEL,
   type LogIndex,
   type MonotonicMs,
   type NodeName,
-  ROLLING_LEVEL,
-  SNAPSHOTS_LEVEL,
   type Time,
   isQuorateError,
-  INTERLOCK_LEVEL,
 } from "@quorate/core";
 import type { Ready } from "@quorate/raft";
 import type { RaftDriver } from "../consensus/raft-driver.ts";
@@ -29,8 +25,6 @@ import {
   type KnownLevels,
   type Replica,
   cleanupRefusal,
-  documentsRefusal,
-  rollingRefusal,
   seedingObjection,
 } from "@quorate/replica";
 import type { StepOutput } from "../io/step-output.ts";
@@ -107,11 +101,11 @@ export class ClientRequests {
     if (command.kind === "cursor") return this.#forwardCursor(requestId, command, time);
     if (outsideWhy !== "")
       return out.refuse(requestId, { code: "QUORATE_UNSAFE", message: outsideWhy });
-    const { twoNode, replica, observations } = this.#options;
+    const { twoNode, observations } = this.#options;
     const refused = command.kind === "fenceConfirmed" ? twoNode.confirm(command, time) : null;
     if (refused !== null)
       return out.refuse(requestId, { code: "QUORATE_UNSAFE", message: refused });
-    this.add(requestId, withLeavingBoot(command, replica, observations.report), time.nowMs);
+    this.add(requestId, withLeavingBoot(command, observations.report), time.nowMs);
     this.forwardDue(time);
   }
 
@@ -163,11 +157,8 @@ export class ClientRequests {
    * read is rejected.
    */
   read(requestId: string, outsideWhy: string, nowMs: MonotonicMs): void {
-    const { config, observations, levels, out } = this.#options;
-    const { leader } = observations.raft;
-    const isElsewhere = leader !== null && leader !== config.node;
-    const why = outsideWhy || (isElsewhere && levels.objection(SNAPSHOTS_LEVEL, [leader]));
-    if (why) return out.refuse(requestId, { code: "QUORATE_UNSAFE", message: why });
+    const { out } = this.#options;
+    if (outsideWhy) return out.refuse(requestId, { code: "QUORATE_UNSAFE", message: outsideWhy });
     this.#readers.add(requestId, nowMs);
     this.askToRead(nowMs);
   }
@@ -245,15 +236,8 @@ export class ClientRequests {
       const refused = levels.objection(command.level, others) ?? seedingObjection(replica);
       return refused === null ? command : refusalOf(command, refused);
     }
-    if (command.kind === "document" || command.kind === "letters") {
-      const refused = documentsRefusal(replica);
-      if (refused !== null) return refusalOf(command, refused);
+    if (command.kind === "document")
       return withRunningBoots(command, this.#options.observations.report);
-    }
-    if (command.kind === "rolling") {
-      const refused = rollingRefusal(replica);
-      return refused === null ? command : refusalOf(command, refused);
-    }
     if (command.kind === "cleanup") {
       const refused = cleanupRefusal(replica, command);
       return refused === null ? command : refusalOf(command, refused);
@@ -346,22 +330,13 @@ export class ClientRequests {
     const { observations, levels } = this.#options;
     const { leader, role } = observations.raft;
     if (role === "leader" || leader === null) return null;
-    if (command.kind === "members") return levels.objection(SNAPSHOTS_LEVEL, [leader]);
-    if (command.kind === "document" || command.kind === "letters")
-      return levels.objection(DOCUMENTS_LEVEL, [leader]);
-    // An older leader would commit it as a plain cleanup, without its checks
-    if (command.kind === "cleanup" && command.confirmsStop === true)
-      return levels.objection(INTERLOCK_LEVEL, [leader]);
-    if (command.kind === "rolling") return levels.objection(ROLLING_LEVEL, [leader]);
     return command.kind === "featureLevel" ? levels.objection(command.level, [leader]) : null;
   }
 }
 
 function tooLarge({ kind }: RequestCommand, bytes: number): CommandOutcome["error"] {
   const message = `the change is too large: ${bytes} bytes, and the limit is ${REQUEST_BYTES_MAX}`;
-  if (kind !== "cib") return { code: "QUORATE_WIRE_INVALID", message };
-  const advice = "Larger changes are possible after `quorate upgrade finish`";
-  return { code: "QUORATE_CIB_INVALID", message: `${message}. ${advice}` };
+  return { code: kind === "cib" ? "QUORATE_CIB_INVALID" : "QUORATE_WIRE_INVALID", message };
 }
 
 /**

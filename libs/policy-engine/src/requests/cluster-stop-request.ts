@@ -1,6 +1,5 @@
 /** Adds the running boots to a request to stop the cluster or a node. Source: ADR 0042. */
 import { CLUSTER_STOP_DOCUMENT } from "@quorate/cib";
-import { CLUSTER_STOP_LEVEL } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { Command, Replica } from "@quorate/replica";
 import { mayStillRun } from "../consensus/peer-store-id-tracker.ts";
@@ -21,14 +20,10 @@ export function withRunningBoots(command: Command, report: MembershipReport | nu
  * Names the target's running boot in a request to leave. Call on the node that takes the request,
  * which is usually the target: the leader may not have heard that boot yet.
  */
-export function withLeavingBoot(
-  command: Command,
-  { featureLevel }: Pick<Replica, "featureLevel">,
-  report: MembershipReport | null,
-): Command {
+export function withLeavingBoot(command: Command, report: MembershipReport | null): Command {
   if (command.kind !== "attribute" || command.name !== LEAVE_REQUEST) return command;
   const isWithdrawn = (command.value ?? "0") === "0";
-  if (isWithdrawn || report === null || featureLevel < CLUSTER_STOP_LEVEL) return command;
+  if (isWithdrawn || report === null) return command;
   const running = [report, ...report.peers.filter(({ state }) => state === "alive")];
   const bootId = running.find(({ node }) => node === command.node)?.bootId ?? null;
   return bootId === null ? command : { ...command, bootId };

@@ -40,13 +40,6 @@ test("rejects a bad name, an oversized text and too many documents", () => {
   expect(ask(cluster, put(0, "x", "one-more"))).toMatch(/keeps 16 documents/);
 });
 
-test("rejects documents while an older version, which would crash on them, is in the cluster", () => {
-  const clusters = NAMES.map((name) => new Cluster(name));
-  const cluster = clusters.find(({ old, leader }) => !old.has(leader))!;
-  expect(ask(cluster, put(0, "one"))).toMatch(/run `quorate upgrade finish` first/);
-  expect(kept(cluster)).toEqual([undefined, undefined, undefined]);
-});
-
 test("the recipients document raises no event, and a silence change names only its author", () => {
   const cluster = new Cluster();
   const before = cluster.eventLog.length;

@@ -2,7 +2,7 @@
  * Computes the member list that results from a requested change, or the reason to reject the
  * change. Runs only on the leader.
  */
-import { type NodeName, SNAPSHOTS_LEVEL } from "@quorate/core";
+import type { NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import type { Hello } from "../io/store-identity.ts";
 import {
@@ -50,11 +50,6 @@ export type MembersPlan =
 const MEMBERS_MAX = 64;
 
 export function planMembers(asked: MemberChangeRequest, known: MemberChangeContext): MembersPlan {
-  if (known.replica.featureLevel < SNAPSHOTS_LEVEL) {
-    return no(
-      "the cluster still has the feature level of an older version: run `quorate upgrade finish` first",
-    );
-  }
   if (known.isChanging)
     return no("another membership change is in progress: try again in a moment");
   switch (asked.change) {
@@ -136,7 +131,7 @@ function withNewStore(
         "the services there, with the cluster's name and nodes in quorate.yaml, and try again",
     );
   }
-  if ((hello.featureLevel ?? 1) < replica.featureLevel) {
+  if (hello.featureLevel === undefined || hello.featureLevel < replica.featureLevel) {
     return no(`${node} runs a version that is too old for this cluster: upgrade it first`);
   }
   return yes({ ...members, [node]: { storeId: hello.storeId, votes: false } });

@@ -1,7 +1,7 @@
 /**
  * Encodes the leader's rejection of a request as a log entry, which carries the answer to the
- * client. A new kind of entry would crash older versions at every replay. So the rejection is
- * written as a fence confirmation for a node that does not exist, which older versions reject too.
+ * client. The log has no command for that, so the rejection is written as a fence confirmation for
+ * a node that does not exist, which every replica rejects.
  */
 import type { Command } from "@quorate/replica";
 

@@ -1,6 +1,6 @@
 /** Decides whether a join turns two-node mode on. */
 import { type CibOperation, addPropertyOperation, clusterOption } from "@quorate/cib";
-import { type ClusterNetwork, type NodeName, TWO_NODE_LEVEL } from "@quorate/core";
+import type { ClusterNetwork, NodeName } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 
 export interface SecondNodeJoin {
@@ -14,16 +14,15 @@ export interface SecondNodeJoin {
 
 /**
  * Returns the change that sets `two-node`, if the join makes a new cluster of two. Returns null for
- * any other join, and if the CIB has a value. Below the required feature level the property stays
- * unset too, because `quorate upgrade finish` must not change how a cluster fences.
+ * any other join, and if the CIB has a value.
  */
 export function twoNodeDefault(
-  { cib, featureLevel }: Pick<Replica, "cib" | "featureLevel">,
+  { cib }: Pick<Replica, "cib">,
   { node, members, network }: SecondNodeJoin,
 ): CibOperation | null {
   const isSecond = members.length === 1 && !members.includes(node);
   const isPair = network.nodes.length === 2 && network.nodes.every(({ witness }) => !witness);
-  if (!isSecond || !isPair || featureLevel < TWO_NODE_LEVEL) return null;
+  if (!isSecond || !isPair) return null;
   if (clusterOption(cib, "two-node") !== null) return null;
   return addPropertyOperation(cib.root, { name: "two-node", value: "true" });
 }

@@ -1,6 +1,6 @@
 /** Makes the components of one engine, and connects them. */
 import type { Cib } from "@quorate/cib";
-import { POWER_ON_LEVEL, type Time } from "@quorate/core";
+import type { Time } from "@quorate/core";
 import { IdleMode } from "../consensus/idle-mode.ts";
 import { RaftDriver } from "../consensus/raft-driver.ts";
 import { Dc } from "../dc/dc.ts";
@@ -134,8 +134,6 @@ export class EngineParts {
       stores,
       liveness,
       distrusted: (target) => twoNode.distrusted(target),
-      isUpgraded: (node, level = POWER_ON_LEVEL) =>
-        node === config.node || (this.levels.of(node) ?? replica.featureLevel) >= level,
     });
     this.fenceDrills = new FenceDrills({
       ...shared,

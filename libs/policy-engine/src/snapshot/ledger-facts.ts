@@ -1,5 +1,5 @@
 /** Reads from the holder ledger what the operation history cannot show to the planner. */
-import { INTERLOCK_LEVEL, type NodeName, type ResourceId } from "@quorate/core";
+import type { NodeName, ResourceId } from "@quorate/core";
 import {
   type Holder,
   type Replica,
@@ -60,11 +60,11 @@ function unreachableNodes(
   holders: readonly Holder[],
   dc: DcView | null,
 ): readonly UnreachableNode[] {
-  const { nodes, ledger, featureLevel } = replica;
+  const { nodes, ledger } = replica;
   return [...nodes].flatMap(([node, { condition }]) => {
     const isMember = condition === "member";
-    // The DC is about to claim a member. Below this level, another replica may have lost the ledger
-    const isAssumed = dc === null && (isMember || featureLevel < INTERLOCK_LEVEL);
+    // The DC is about to claim a member
+    const isAssumed = dc === null && isMember;
     const isCovered = isAssumed || ledger.covered.has(node);
     if (isMember && isCovered && dc?.unresponsive.includes(node) !== true) return [];
     const copies = holders.map(copyOf).filter((one) => (one.source ?? one.node) === node);

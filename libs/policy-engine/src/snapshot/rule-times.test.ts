@@ -1,7 +1,6 @@
-import { type Cib, clusterValue, parseCib } from "@quorate/cib";
+import { type Cib, parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { SchedulerTrigger } from "../dc/transition/scheduler-trigger.ts";
-import { withTimeZoneInForce } from "./rule-times.ts";
 
 function cibWith(fields: string): Cib {
   const parsed =
@@ -15,12 +14,6 @@ function cibWith(fields: string): Cib {
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
   return parsed.value.cib;
 }
-
-test("time-zone takes effect at feature level 6", () => {
-  const zoneAt = (level: number) =>
-    clusterValue(withTimeZoneInForce(cibWith(""), level), "time-zone");
-  expect([zoneAt(5), zoneAt(6)]).toEqual([null, "Asia/Tokyo"]);
-});
 
 test.each([
   { fields: 'hours="9-17"', dueMs: 900_000 },

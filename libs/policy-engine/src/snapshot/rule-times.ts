@@ -1,18 +1,10 @@
-/** The time zone of rules, and when the DC evaluates recurring rules again. */
-import { type Cib, attribute, child, localDates, withoutTimeZone } from "@quorate/cib";
-import { TIME_ZONE_LEVEL, type WallMs } from "@quorate/core";
+/** When the DC evaluates recurring rules again. */
+import { type Cib, attribute, child, localDates } from "@quorate/cib";
+import type { WallMs } from "@quorate/core";
 
 const MINUTE_MS = 60_000;
 /** In every time zone, hours and days begin at a quarter of an hour of UTC. */
 const QUARTER_MS = 15 * MINUTE_MS;
-
-/**
- * Returns the CIB for the scheduler. Until all nodes know `time-zone` it is ignored, or the rules
- * would change their meaning with each new DC.
- */
-export function withTimeZoneInForce(cib: Cib, featureLevel: number): Cib {
-  return featureLevel < TIME_ZONE_LEVEL ? withoutTimeZone(cib) : cib;
-}
 
 /**
  * Returns the next time at which a `date_spec` may change its result, or null if the CIB has none.

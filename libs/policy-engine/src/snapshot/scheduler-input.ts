@@ -7,7 +7,6 @@ import type { NodeName } from "@quorate/core";
 import { type Replica, asLost, changeNodeState, lastKnownCib } from "@quorate/replica";
 import { withoutFailedLeaving, withoutLeaveRequest } from "../node-state/leave-request.ts";
 import { withoutPrivateAttributes } from "../node-state/private-attributes.ts";
-import { withTimeZoneInForce } from "./rule-times.ts";
 import { NO_LEDGER_FACTS, withFacts } from "./facts.ts";
 import { type DcView, type LedgerState, ledgerFacts, roleFacts } from "./ledger-facts.ts";
 import { withPossibleCopies } from "./possible-copies.ts";
@@ -33,7 +32,7 @@ export function inputWithoutQuorum(replica: InputState): Cib {
 export function editableInput(replica: InputState, dc: DcView | null = null): Cib {
   const known = withoutFailedLeaving(withoutPrivateAttributes(lastKnownCib(replica)), replica);
   const judged = withPossibleCopies(withRechecks(known, replica.notes.rechecks), replica);
-  const cib = withTimeZoneInForce(withStoppedNodes(judged, replica), replica.featureLevel);
+  const cib = withStoppedNodes(judged, replica);
   return withFacts(cib, { ...ledgerFacts(replica, dc), ...roleFacts(replica) });
 }
 

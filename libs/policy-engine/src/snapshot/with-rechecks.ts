@@ -30,19 +30,6 @@ export function withProbeDue(history: XmlElement): XmlElement {
   return withAttributes(history, { [UNVERIFIED_ATTRIBUTE]: `${Math.max(...callIds)}:0` });
 }
 
-/**
- * An executor before 0.8.0 probes only the configured definition. Its probe must not precede the
- * stop of an earlier one.
- */
-export function withOlderExecutors(cib: Cib, older: readonly NodeName[]): Cib {
-  if (older.length === 0) return cib;
-  return changeHistories(cib, (history, node) =>
-    older.includes(node) && history.attributes[RECHECK_ATTRIBUTE] !== undefined
-      ? withAttributes(history, { [RECHECK_ATTRIBUTE]: "unchanged" })
-      : history,
-  );
-}
-
 function changeHistories(
   cib: Cib,
   change: (history: XmlElement, node: NodeName) => XmlElement,

@@ -9,7 +9,7 @@
  * monitors, cleanups and copies that were started by hand are not modelled.
  */
 import { type XmlElement, configurationOf, makeCib, parseXml } from "@quorate/cib";
-import { DISK_LEVEL, type NodeName, assert } from "@quorate/core";
+import { FEATURE_LEVEL, type NodeName, assert } from "@quorate/core";
 import {
   DISK_META,
   History,
@@ -124,7 +124,7 @@ export class LedgerModel {
     this.#nodes = options.roles.map((_, at) => `n${at + 1}`);
     this.#configuration = configurationOf(cib.root);
     this.#replica = createReplica(this.#nodes, cib);
-    this.#replica.featureLevel = DISK_LEVEL;
+    this.#replica.featureLevel = FEATURE_LEVEL;
     for (const node of this.#nodes) this.#replica.ledger.covered.add(node);
   }
 

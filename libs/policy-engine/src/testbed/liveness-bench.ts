@@ -1,6 +1,6 @@
 /** Node n1 of three members, with its liveness records. The tests supply reports and time. */
 import { type Cib, parseCib } from "@quorate/cib";
-import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "@quorate/core";
+import { EXPECTED_PAUSE_ATTRIBUTE, FEATURE_LEVEL, expectedPauseText } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { type Replica, applyCommand, createReplica } from "@quorate/replica";
 import { Liveness } from "../liveness/liveness.ts";
@@ -45,7 +45,7 @@ export class LivenessBench {
 
   constructor(options: Readonly<Record<string, string>> = {}) {
     const replica = createReplica(NODES, cibWith(options));
-    replica.featureLevel = 5;
+    replica.featureLevel = FEATURE_LEVEL;
     const members = NODES.map((node) => ({ node, bootId: `boot-${node}` }));
     applyCommand(replica, 1, { kind: "view", atMs: 1, dc: "n1", members, gone: [] });
     this.replica = replica;
@@ -99,6 +99,7 @@ function healthy(node: string): PeerReport {
     bootId: `boot-${node}`,
     session: `m-${node}`,
     suspectedBy: [],
+    heardBy: [],
     majoritySuspects: false,
     mutual: true,
     progress: { policyEngineAgeMs: 10, executorAgeMs: 10 },

@@ -11,12 +11,7 @@ import {
   parseScore,
   readNvpairs,
 } from "@quorate/cib";
-import {
-  DEGRADED_PRIMARY_LEVEL,
-  type NodeName,
-  POWER_ON_LEVEL,
-  type ResourceId,
-} from "@quorate/core";
+import type { NodeName, ResourceId } from "@quorate/core";
 import { hasRaceDelays, observationMs, raceDelayRangeMs } from "@quorate/fencing-gateway";
 import {
   type Replica,
@@ -27,7 +22,7 @@ import {
   resourceIndex,
 } from "@quorate/replica";
 import { type MeasuredOff, measuredOff } from "../fence-state/off-times.ts";
-import { isRecorded, lagMsOf, powerOnsBeforeBoot } from "../fence-state/power-ons.ts";
+import { lagMsOf, powerOnsBeforeBoot } from "../fence-state/power-ons.ts";
 import { type RaceConditions, headStartMs } from "../fence-state/race-head-start.ts";
 
 /**
@@ -132,32 +127,25 @@ export function raceDelayMs(role: RaceRole, setback: Setback, race: RaceConditio
 
 /** The peer's `off` may be skipped while this node's device shows the "off" of its last reboot. */
 function staleOffMs(replica: Replica, node: NodeName): number {
-  // An older DC does not record that a device has shown "on"
-  const lagging = powerOnsBeforeBoot(replica, node).filter(
-    ({ fence }) => replica.featureLevel >= POWER_ON_LEVEL || isRecorded(replica, fence),
-  );
+  const lagging = powerOnsBeforeBoot(replica, node);
   return Math.max(0, ...lagging.map(({ device }) => lagMsOf(replica, device)));
 }
 
-function activeResources(
-  { cib, featureLevel }: Replica,
-  node: NodeName,
-): readonly ActiveResource[] {
+function activeResources({ cib }: Replica, node: NodeName): readonly ActiveResource[] {
   const state = nodeState(cib, node);
   return (state === null ? [] : historyOf(state))
     .filter((history) => attribute(history, "class") !== "stonith" && isActive(history))
     .map((history) => ({
       id: configuredId(attribute(history, "id") ?? ""),
-      isPromoted: isPromotedIn(history, featureLevel),
+      isPromoted: isPromotedIn(history),
     }));
 }
 
-function isPromotedIn({ children: operations }: XmlElement, featureLevel: number): boolean {
+function isPromotedIn({ children: operations }: XmlElement): boolean {
   const callId = (operation: XmlElement): number => Number(attribute(operation, "call-id"));
   const newest = operations.toSorted((a, b) => callId(b) - callId(a))[0]!;
   const rc = attribute(newest, "rc-code");
-  // An older peer must reach the same result
-  if (rc === RC_PROMOTED_DEGRADED) return featureLevel >= DEGRADED_PRIMARY_LEVEL;
+  if (rc === RC_PROMOTED_DEGRADED) return true;
   return rc === RC_PROMOTED || (rc === "0" && attribute(newest, "operation") === "promote");
 }
 

@@ -8,6 +8,7 @@ import {
   type FenceDevice,
   type FenceLevel,
   type FenceReply,
+  fenceDevices,
   isFencingEnabled,
   isSbd,
   peerFencingPlan,
@@ -26,7 +27,6 @@ import type { DcEffect } from "../io/effects.ts";
 import type { StepOutput } from "../io/step-output.ts";
 import { disprovedDevices } from "../fence-state/disproved-devices.ts";
 import { holdsFencing } from "../fence-state/drill-hold.ts";
-import { devicesInEffect } from "../fence-state/fence-planning.ts";
 import { orderedAction } from "../fence-state/manual-fencing.ts";
 import { hasPowerPlug, isQuarantined } from "../fence-state/quarantined-plugs.ts";
 
@@ -60,7 +60,7 @@ export function peerFencePlan(
   const { cib, nodes } = replica;
   if (!isFencingEnabled(cib.root)) return [];
   const disproved = new Set([...disprovedDevices(replica, target), ...distrusted]);
-  const devices = devicesInEffect(replica).filter(
+  const devices = fenceDevices(cib.root).filter(
     (device) => !disproved.has(device.id) && !isSuspectPlug(replica, device, target),
   );
   const bootId = nodes.get(target)?.bootId ?? null;
@@ -86,7 +86,7 @@ function isSuspectPlug(replica: Replica, device: FenceDevice, peer: NodeName): b
 export function awaitsSbdNotice(replica: Replica, target: NodeName): boolean {
   const { cib } = replica;
   if (!isFencingEnabled(cib.root) || peerFencePlan(replica, target, []).length > 0) return false;
-  return peerFencingPlan(cib, target, devicesInEffect(replica)).flat(2).some(isSbd);
+  return peerFencingPlan(cib, target, fenceDevices(cib.root)).flat(2).some(isSbd);
 }
 
 export class PeerFencing {

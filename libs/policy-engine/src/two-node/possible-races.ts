@@ -5,7 +5,7 @@
  * the last leader's can be longer. That node allows for every entry since its last commit. The
  * other node goes by the end of its own log. Source: docs/adr/0029-two-nodes.md, rule 3.
  */
-import { type LogIndex, type NodeName, RACE_DEADLINE_LEVEL } from "@quorate/core";
+import type { LogIndex, NodeName } from "@quorate/core";
 import type { SilenceAllowance } from "../liveness/liveness.ts";
 import { isCaughtUpMember } from "../node-state/two-node-mode.ts";
 import type { TwoNodeContext } from "./context.ts";
@@ -72,9 +72,7 @@ export class PossibleRaces {
     const { config, consensus, liveness } = this.#context;
     const state = this.#log.stateAt(index);
     const before = this.#known.get(index - 1)?.terms ?? null;
-    // An older peer takes its deadline from the applied state
-    const staysAsApplied = before !== null && state.featureLevel < RACE_DEADLINE_LEVEL;
-    const terms = staysAsApplied ? before : waitTermsOf(state, before, liveness);
+    const terms = waitTermsOf(state, before, liveness);
     const boot = { node: peer, bootId: state.nodes.get(peer)?.bootId ?? "" };
     const race = isCaughtUpMember(state, boot)
       ? { ...raceOf(state, { node: config.node, peer }), drillId: terms.drill?.id }

@@ -1,6 +1,6 @@
 /** Fences one node of a site, with the real DC fencing, gateway cores and replica. */
 import type { Cib } from "@quorate/cib";
-import { DEVICE_DESCRIPTION_LEVEL, type NodeName, type Time, assert } from "@quorate/core";
+import { FEATURE_LEVEL, type NodeName, type Time, assert } from "@quorate/core";
 import {
   type FenceRequest,
   type FencingCore,
@@ -55,7 +55,7 @@ class Fencing {
     this.#target = target;
     this.#hardware = new Hardware(site);
     const replica = createReplica(site.nodes, cib);
-    replica.featureLevel = DEVICE_DESCRIPTION_LEVEL;
+    replica.featureLevel = FEATURE_LEVEL;
     const record = { bootId: "boot", session: null, reportSequence: 0, reason: "", sinceMs: 0 };
     replica.nodes.set(target, { ...record, condition: "member" });
     recordUnfencing(replica, site, target);

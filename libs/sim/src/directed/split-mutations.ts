@@ -1,5 +1,4 @@
 /** The directed mutations of ADR 0029 that change which of two nodes may fence in a split. */
-import { TWO_NODE_LEVEL } from "@quorate/core";
 import {
   type Engine,
   FencingOrder,
@@ -33,13 +32,6 @@ export const SPLIT_MUTATIONS: readonly DirectedMutation[] = [
     patch: hideWitnesses,
     scenario: scenarios.splitFromWitness,
     want: /n1 continues without its witness/,
-  },
-  {
-    name: "mode-ignores-level",
-    fault: "two-node mode is active below its feature level",
-    patch: () => misread(TwoNodeMode, "onApplied", () => ({ featureLevel: TWO_NODE_LEVEL })),
-    scenario: scenarios.splitAtOlderLevel,
-    want: IS_FENCED,
   },
   {
     name: "peer-failover-in-maintenance",

@@ -2,11 +2,11 @@
  * Splits of two nodes in which the configuration decides which node may fence (ADR 0029). n1 runs
  * the groups g0 and g2, and n2 runs g1, as far as they exist.
  */
-import { type NodeName, TWO_NODE_LEVEL } from "@quorate/core";
+import type { NodeName } from "@quorate/core";
 import { RACE_DELAY_MS, TwoNodeMode } from "@quorate/policy-engine";
 import { during, replace } from "../faults/patch-methods.ts";
 import { FAILOVER_MS } from "../faults/two-node-script.ts";
-import { World, type WorldOptions } from "../world.ts";
+import type { WorldOptions } from "../world.ts";
 import { OPTIONS_SET } from "../world/cluster-cib.ts";
 import type { Stage } from "./stage.ts";
 import { isIn, start } from "./two-node-scenarios.ts";
@@ -28,18 +28,6 @@ export function splitFromWitness(): void {
       () => n1.engine!.raftStatus.role !== "leader",
     );
   });
-}
-
-/** Each node takes its peer for a release without two-node mode. */
-export function splitAtOlderLevel(): void {
-  const older = replace(World, "sendPacket", (original) => {
-    return function (this: World, from, to, packet) {
-      const featureLevel = TWO_NODE_LEVEL - 1;
-      const hello = packet.kind === "hello" ? { hello: { ...packet.hello, featureLevel } } : {};
-      original.call(this, from, to, { ...packet, ...hello, featureLevel });
-    };
-  });
-  during(older, () => expectNoPeerFailover(start().stage));
 }
 
 export function splitInMaintenance(): void {

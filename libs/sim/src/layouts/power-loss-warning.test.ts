@@ -1,5 +1,5 @@
 /** The warning about BMCs that lose their power with their nodes. */
-import { blocksWork, verdictOf, weigh } from "@quorate/health";
+import { blocksWork, verdictOf } from "@quorate/health";
 import { expect, test } from "vitest";
 import { conditionsOn } from "../checks/conditions.ts";
 import { LayoutWorld } from "./layout-world.ts";
@@ -47,9 +47,8 @@ test.each<[string, Partial<Layout>, string[]]>([
   expect(warningsOf(changes).map(({ kind }) => kind)).toEqual(want);
 });
 
-test("it holds no work, and does not change the verdict during an upgrade", () => {
+test("it holds no work", () => {
   const warning = warningsOf({})[0]!;
-  const upgrading = weigh(warning, { documents: new Map(), featureLevel: 7 }, 0);
   expect(blocksWork(warning)).toBe(false);
-  expect([verdictOf([warning]), verdictOf([upgrading])]).toEqual(["warning", "ok"]);
+  expect(verdictOf([warning])).toBe("warning");
 });

@@ -2,7 +2,7 @@
  * Draws a site of file servers, each with a disk of its own. The administrator mistypes and swaps
  * devices, and formats disks anew, while the servers move and fail.
  */
-import { DISK_LEVEL } from "@quorate/core";
+import { LOWEST_LEVEL } from "@quorate/core";
 import { Dice } from "./dice.ts";
 import { COPY } from "./site-disks.ts";
 import { type Site, type SitePrimitive, type SiteResource, nodeNames } from "./site.ts";
@@ -43,7 +43,7 @@ export function drawDiskSite(seed: number, wanted?: number): Site {
   return {
     kind,
     nodes,
-    ...(isOld ? { featureLevel: DISK_LEVEL - 1 } : {}),
+    ...(isOld ? { featureLevel: LOWEST_LEVEL } : {}),
     resources: servers.map(({ top }) => top),
     constraints: drawOrders(dice, servers),
     script: lines.toSorted(([a], [b]) => a - b).map((line) => line.join(" ")),

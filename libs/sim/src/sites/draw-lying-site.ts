@@ -1,5 +1,4 @@
 /** Draws a site whose scheduler lies. Its feature level has the holder ledger. */
-import { INTERLOCK_LEVEL } from "@quorate/core";
 import { Dice } from "./dice.ts";
 import { drawSite } from "./draw-site.ts";
 import { type Site, nodeNames } from "./site.ts";
@@ -13,7 +12,7 @@ export function drawLyingSite(seed: number, wanted?: number): Site {
   const nodes = wanted ?? dice.oneOf([2, 3, 3, 3, 4]);
   const hasFaults = nodes > 2 && dice.percent(25);
   const kind = hasFaults ? "faults" : "scripted";
-  const site = drawSite(seed, { kind, nodes, onlyResources: hasFaults, levelMin: INTERLOCK_LEVEL });
+  const site = drawSite(seed, { kind, nodes, onlyResources: hasFaults });
   const freeze = `${dice.below(8_000)} pause ${dice.oneOf(nodeNames(nodes))} ${FROZEN_MS}`;
   const script = !hasFaults && dice.percent(50) ? [freeze, ...site.script] : site.script;
   return { ...site, script, hasLyingScheduler: true };

@@ -3,8 +3,8 @@
  * an optional order after the first target, the management server. Each episode of the script gives
  * a server work, and then mixes its pause with an election, edits, and another pair's power loss.
  */
+import { LOWEST_LEVEL } from "@quorate/core";
 import { Dice } from "./dice.ts";
-import { olderLevelOf } from "./draw-site.ts";
 import type { Site, SitePrimitive, SiteResource } from "./site.ts";
 
 interface Target {
@@ -60,7 +60,7 @@ export function drawPairedSite(seed: number, wanted?: number): Site {
   return {
     kind,
     nodes,
-    ...(isOld ? { featureLevel: olderLevelOf(seed) } : {}),
+    ...(isOld ? { featureLevel: LOWEST_LEVEL } : {}),
     pauseToleranceMs: TOLERANCE_MS,
     resources,
     constraints,

@@ -1,5 +1,5 @@
 /** Draws a site, and the script of an administrator who does not wait for the cluster. */
-import { FEATURE_LEVEL, INTERLOCK_LEVEL } from "@quorate/core";
+import { LOWEST_LEVEL } from "@quorate/core";
 import { Dice } from "./dice.ts";
 import { drawConfiguration } from "./draw-configuration.ts";
 import {
@@ -23,8 +23,6 @@ import { STEPS } from "./steps.ts";
 export interface SiteShape extends Pick<Site, "kind" | "nodes"> {
   /** Leaves nodes and cluster alone, because another actor of the run relies on them. */
   readonly onlyResources?: boolean;
-  /** The lowest feature level at which the cluster may begin. */
-  readonly levelMin?: number;
 }
 
 /** A script among random faults ends before they do. */
@@ -48,28 +46,19 @@ export function drawCalmSite(seed: number, nodes: number | undefined): Site | nu
   return drawSite(seed, { kind, nodes: nodes ?? dice.oneOf([2, 2, 3, 3, 3, 4]) });
 }
 
-/** Returns the level at which a cluster begins if it is not the newest: one of the two before. */
-export function olderLevelOf(seed: number): number {
-  return FEATURE_LEVEL - (new Dice(seed ^ 0x1e_7e1).percent(65) ? 1 : 2);
-}
-
 export function drawSite(seed: number, shape: SiteShape): Site {
-  const { kind, onlyResources = false, levelMin = 0 } = shape;
+  const { kind, onlyResources = false } = shape;
   const plain = drawPlainSite(seed, shape);
   const dice = new Dice(seed ^ 0xfa_111b);
-  // Without the holder ledger, the cluster cannot tell what was done by hand
-  const level = Math.max(olderLevelOf(seed), levelMin, kind === "maintained" ? INTERLOCK_LEVEL : 0);
   const site: Site = {
     ...plain,
-    ...(plain.featureLevel === undefined ? {} : { featureLevel: level }),
     resources: plain.resources.map((one) => withValidation(dice, one)),
   };
   if (kind === "maintained") {
     const harmless = drawHarmlessEpisode(dice, site);
     return { ...harmless.site, script: timed(dice, harmless.episode, 0) };
   }
-  const hasLedger = (site.featureLevel ?? FEATURE_LEVEL) >= INTERLOCK_LEVEL;
-  if (kind === "harmless" || !hasLedger) return site;
+  if (kind === "harmless") return site;
   if (dice.percent(25)) {
     if (kind === "faults" || dice.percent(35)) return site;
     return { ...site, script: timed(dice, drawLongMaintenance(dice, site), 2 * STARTED_MS) };
@@ -109,7 +98,7 @@ function drawPlainSite(seed: number, { kind, nodes, onlyResources = false }: Sit
   const site: Configured = {
     kind,
     nodes,
-    ...(dice.percent(20) ? { featureLevel: FEATURE_LEVEL - 1 } : {}),
+    ...(dice.percent(20) ? { featureLevel: LOWEST_LEVEL } : {}),
     // A run with random faults draws its own options
     properties: kind === "faults" ? {} : dice.someOf(8, PROPERTIES),
     ...drawConfiguration(dice, { kind, nodes }),

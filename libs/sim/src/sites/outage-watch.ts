@@ -1,6 +1,6 @@
 /** Shows the simulated cluster to the judge of outages every second. Changes and draws nothing. */
 import { CLUSTER_STOP_DOCUMENT, configurationOf } from "@quorate/cib";
-import { MANUAL_WORK_LEVEL, compareEvents } from "@quorate/core";
+import { compareEvents } from "@quorate/core";
 import { verdictOf } from "@quorate/health";
 import { type Replica, transientAttribute } from "@quorate/replica";
 import { readState } from "@quorate/scheduler";
@@ -83,11 +83,10 @@ export function watchOutages(world: World, { site, judge, replica: newest }: Wat
       disturbedAtMs,
       bindingRules: () => judge.bindingRules,
       bareNodes: (service) => {
-        // The judge of disks checks the third rule. Below level 9, any user holds a crashed copy
-        const excused = replica.featureLevel < MANUAL_WORK_LEVEL ? ["disk", "users"] : ["disk"];
+        // The judge of disks checks the third rule
         const awaited = awaitedBy(service.id, requests);
         const isExcused = dc?.engine?.refusals.some(
-          ({ rule, resource }) => excused.includes(rule) && awaited.has(primitiveOf(resource)),
+          ({ rule, resource }) => rule === "disk" && awaited.has(primitiveOf(resource)),
         );
         const { wallMs } = world.time();
         if (isExcused === true || lacksStopOfDeleted(replica, requests, wallMs)) return [];

@@ -1,6 +1,5 @@
 /** The administrator's commands for resources and constraints. */
 import { child, configurationOf, leasedConstraint, putConstraint } from "@quorate/cib";
-import { INTERLOCK_LEVEL } from "@quorate/core";
 import { type Intent, constraintIntent, metaIntent } from "@quorate/operations";
 import { nextRebalanceStep, schedulerInput } from "@quorate/policy-engine";
 import { RENAMED, primitiveOf } from "./judge/call.ts";
@@ -159,7 +158,7 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
         [id, primitiveOf(id)].includes(resource),
       );
       const isChanging = [...nodes.values()].some((one) => one.runningOn(resource) !== null);
-      if (isActive || isChanging || at.replica.featureLevel < INTERLOCK_LEVEL) return;
+      if (isActive || isChanging) return;
       at.agents.onSeenStopped(node, resource);
       at.request({ kind: "cleanup", resource, node, deletesHistory: true, confirmsStop: true });
     },

@@ -1,3 +1,4 @@
+import { LOWEST_LEVEL } from "@quorate/core";
 import { expect, test } from "vitest";
 import { shrinkSite } from "./shrink-site.ts";
 import type { Site } from "./site.ts";
@@ -5,7 +6,7 @@ import type { Site } from "./site.ts";
 const SITE: Site = {
   kind: "faults",
   nodes: 3,
-  featureLevel: 6,
+  featureLevel: LOWEST_LEVEL,
   resources: [
     { id: "disk1", agent: "Disk" },
     { id: "app2", agent: "Service", workMs: 300, meta: { priority: "1" } },

@@ -1,6 +1,6 @@
 /** Connects a site's agents, administrator and judge to a simulated cluster. */
 import { type Cib, type DcWork, type XmlElement, configurationOf, leasedMoves } from "@quorate/cib";
-import { FEATURE_LEVEL, MANUAL_WORK_LEVEL, type NodeName, assert } from "@quorate/core";
+import { type NodeName, assert } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { Engine } from "@quorate/policy-engine";
 import { type Replica, transientAttribute } from "@quorate/replica";
@@ -90,7 +90,6 @@ export class SiteWorkload implements Workload {
       provider: PROVIDER,
       hasFaults: site.kind === "faults",
       judgesOnlyHarm: site.hasLyingScheduler === true,
-      takesReloadForStart: (site.featureLevel ?? FEATURE_LEVEL) < MANUAL_WORK_LEVEL,
       sparedGuests: primitivesOf(site.sparesGuests === true ? site.resources : []).flatMap(
         ({ id, agent }) => (agent === "Guest" ? id : []),
       ),

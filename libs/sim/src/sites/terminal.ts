@@ -6,7 +6,6 @@ import {
   replaceOperation,
   revertedDocument,
 } from "@quorate/cib";
-import { INTERLOCK_LEVEL } from "@quorate/core";
 import {
   ATTEMPTS_MAX,
   type Deletion,
@@ -119,11 +118,7 @@ export class NodeTerminal implements Terminal {
   }
 
   replace(configuration: XmlElement): void {
-    const { cib, featureLevel } = this.replica;
-    const kept = primitivesIn(configuration);
-    const deletes = primitivesIn(configurationOf(cib.root)).some((id) => !kept.includes(id));
-    // A known limit: until the upgrade is finished, only `delete` stops resources in their order
-    if (deletes && featureLevel < INTERLOCK_LEVEL) return;
+    const { cib } = this.replica;
     this.#author = FILE_AUTHOR;
     const { root } = keepLiveState(cib.root, revertedDocument(cib, configuration));
     this.#store([replaceOperation(root)], () => {});
@@ -238,10 +233,9 @@ export class NodeTerminal implements Terminal {
 
   /** Returns null if the change is one write. */
   #stepwiseDeletion(after: XmlElement): Deletion | null {
-    const { cib, featureLevel } = this.replica;
+    const { cib } = this.replica;
     const deletion = deletionOf(cib.root, after, this.#facts);
-    if (deletion === null || featureLevel < INTERLOCK_LEVEL || !removesAll(deletion, after))
-      return deletion;
+    if (deletion === null || !removesAll(deletion, after)) return deletion;
     refuseBlockedStops(deletion, { before: cib.root, after }, this.#facts);
     return null;
   }

@@ -1,7 +1,7 @@
 /** The properties that must hold in every state of the model. */
 import { NODES, type NodeId, only, peerOf } from "./log.ts";
 import type { ModelMutation } from "./mutations.ts";
-import { fenceApart, isMixedPairNoWorse } from "./race-times.ts";
+import { fenceApart } from "./race-times.ts";
 import { type State, committedLog } from "./state.ts";
 
 export type Invariant =
@@ -9,8 +9,7 @@ export type Invariant =
   | "no acknowledged write is lost"
   | "committed logs never diverge"
   | "no fencing in a boot without the peer"
-  | "the nodes fence a race delay apart"
-  | "upgrading one node makes no race closer";
+  | "the nodes fence a race delay apart";
 
 type Check = (state: State, mutation: ModelMutation | null) => boolean;
 
@@ -39,8 +38,6 @@ export const INVARIANTS: Readonly<Record<Invariant, Check>> = {
     nodes.every(({ engine, hasMetPeer }) => engine.fencing === "none" || hasMetPeer),
 
   "the nodes fence a race delay apart": fenceApart,
-
-  "upgrading one node makes no race closer": isMixedPairNoWorse,
 };
 
 /**

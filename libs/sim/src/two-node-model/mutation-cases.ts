@@ -16,7 +16,6 @@ const LOST: Invariant = "no acknowledged write is lost";
 const DIVERGED: Invariant = "committed logs never diverge";
 const ALONE: Invariant = "no fencing in a boot without the peer";
 const APART: Invariant = "the nodes fence a race delay apart";
-const MIXED: Invariant = "upgrading one node makes no race closer";
 
 export const MODEL_MUTATIONS: Readonly<Record<ModelMutation, MutationCase>> = {
   "mark-survives-reboot": drops(1, ALONE, { entries: 1, fencings: 2 }),
@@ -26,7 +25,6 @@ export const MODEL_MUTATIONS: Readonly<Record<ModelMutation, MutationCase>> = {
   "only-applied-state-counts": drops(2, SOLE, { entries: 2, fencings: 1 }, "demotion"),
   "stale-store-takes-over": drops(2, SOLE, { entries: 1, fencings: 1 }, "demotion", "restore"),
   "race-by-log-end": drops(3, APART, { entries: 1, writes: 1 }),
-  "race-by-commit": drops(3, MIXED, { entries: 1, writes: 1 }),
   "race-by-both-ends": drops(3, APART, { entries: 2, writes: 2 }),
   "deadline-by-commit": drops(3, APART, { entries: 1, writes: 1 }),
   "deadline-by-log-end": drops(3, APART, { entries: 1, writes: 1 }),

@@ -10,7 +10,6 @@ export type ModelMutation =
   | "only-applied-state-counts"
   | "stale-store-takes-over"
   | "race-by-log-end"
-  | "race-by-commit"
   | "race-by-both-ends"
   | "deadline-by-commit"
   | "deadline-by-log-end"

@@ -20,28 +20,14 @@ type Races = readonly Race[];
 const RACES: Races = NODES.flatMap((yielder) =>
   [1, 2].map((delay) => ({ yielder, delay, deadline: 0 })),
 );
-/** Only a pair at feature level 7 allows for changes of the deadline. */
+/** Races whose deadline changes. */
 const SHIFTED_RACES: Races = NODES.flatMap((yielder) =>
   [0, 1].map((deadline) => ({ yielder, delay: 1, deadline })),
 );
-/** Release 0.5.0 behaves like this mutation. */
-const OLD_RELEASE: ModelMutation = "race-by-log-end";
 
 export function fenceApart(state: State, mutation: ModelMutation | null): boolean {
   return [RACES, SHIFTED_RACES].every((choices) =>
-    inEveryRace(state, choices, (races) => areApart(state, races, [mutation, mutation])),
-  );
-}
-
-/** A race that two nodes of release 0.5.0 survive is also survived if either one is upgraded. */
-export function isMixedPairNoWorse(state: State, mutation: ModelMutation | null): boolean {
-  return inEveryRace(
-    state,
-    RACES,
-    (races) =>
-      !areApart(state, races, [OLD_RELEASE, OLD_RELEASE]) ||
-      (areApart(state, races, [mutation, OLD_RELEASE]) &&
-        areApart(state, races, [OLD_RELEASE, mutation])),
+    inEveryRace(state, choices, (races) => areApart(state, races, mutation)),
   );
 }
 
@@ -57,8 +43,8 @@ function inEveryRace(
 }
 
 /** The delay that counts is that of the shorter log, which both nodes hold. */
-function areApart(state: State, races: Races, rules: readonly (ModelMutation | null)[]): boolean {
-  const timeOf = (id: NodeId): number => fencingTime(state, id, races, rules[id] ?? null);
+function areApart(state: State, races: Races, mutation: ModelMutation | null): boolean {
+  const timeOf = (id: NodeId): number => fencingTime(state, id, races, mutation);
   const [one, other] = [state.nodes[0].store.log, state.nodes[1].store.log];
   const shared = one.length <= other.length ? one : other;
   return Math.abs(timeOf(0) - timeOf(1)) >= raceAfter(shared, races).delay;
@@ -91,7 +77,6 @@ function fencingTime(
 
 function consideredLogs(state: State, id: NodeId, mutation: ModelMutation | null): readonly Log[] {
   const { log, applied, wasLastLeader } = state.nodes[id].store;
-  if (mutation === "race-by-commit") return [log.upTo(applied)];
   if (!wasLastLeader || mutation === "race-by-log-end") return [log];
   if (mutation === "race-by-both-ends") return [log.upTo(applied), log];
   return Array.from({ length: log.length - applied + 1 }, (_, more) => log.upTo(applied + more));

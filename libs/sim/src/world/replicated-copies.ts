@@ -9,11 +9,8 @@ import type { Machine } from "../machine.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { Network } from "./network.ts";
 
-/**
- * A number is a lag in milliseconds. `older` is a node whose release has no check, and `blocked` a
- * primary whose commits wait.
- */
-export type CopyFault = number | "resync" | "hang" | "no-login" | "older" | "blocked";
+/** A number is a lag in milliseconds. `blocked` is a primary whose commits wait. */
+export type CopyFault = number | "resync" | "hang" | "no-login" | "blocked";
 
 interface Surroundings {
   readonly queue: EventQueue;
@@ -32,14 +29,13 @@ export class ReplicatedCopies {
     this.#world = world;
   }
 
-  ask(from: NodeName, to: NodeName, onAnswer: (answer: CopyReadings | "older") => void): void {
+  ask(from: NodeName, to: NodeName, onAnswer: (answer: CopyReadings) => void): void {
     const { queue, network, nodes } = this.#world;
     this.questions += 1;
     queue.after(ANSWER_MS, () => {
       const { active, agents, reachableEngine } = nodes.get(to)!;
       const fault = this.faults.get(to) ?? 0;
       if (fault === "hang" || reachableEngine === null || network.isCut(from, to)) return;
-      if (fault === "older") return onAnswer(fault);
       const readingOf = (id: string): CopyReading => {
         const isPrimary = agents.promoted.has(id);
         if (fault === "no-login") return { kind: "unchecked", cause: "there is no login" };

@@ -40,8 +40,8 @@ export function partToProto(part: Part): PartProto {
 }
 
 /**
- * Decodes which service is subscribing to membership reports. Returns null if the subscriber does
- * not identify itself, as in version 0.1.0.
+ * Decodes which service is subscribing to membership reports. Returns null if the subscriber is
+ * no service, such as the command line.
  */
 export function watcherFromProto(part: PartProto): Part | null {
   return part === PartProto.UNSPECIFIED ? null : partFromProto(part);
@@ -122,7 +122,7 @@ function peerToProto(peer: PeerReport): PeerReportProto {
     suspectedBy: peer.suspectedBy,
     majoritySuspects: peer.majoritySuspects,
     mutual: peer.mutual,
-    heardBy: peer.heardBy ?? [],
+    heardBy: peer.heardBy,
     progress: peer.progress === null ? null : progressToProto(peer.progress),
     version: peer.version ?? "",
     crash: peer.crash ?? null,

@@ -27,20 +27,14 @@ const POLL_MS = 1_000;
  * table takes at most 5 % of the time.
  */
 const PAUSE_PER_POLL = 20;
-/**
- * Interval for republishing the client lists, in case a message was lost. Nodes that run older
- * releases depend on the republishing, because they never request the lists.
- */
+/** Interval for republishing the client lists, in case a message was lost. */
 const REPEAT_MS = 10_000;
 /**
  * The request for other nodes' client lists is repeated this many times, once per poll, because the
  * bus may not have routes to all nodes yet.
  */
 const REQUEST_REPEATS = 2;
-/**
- * The message that requests all client lists. Older releases read it as an empty list for 0.0.0.0,
- * which does no harm.
- */
+/** The message that requests all client lists. */
 const REQUEST: AddressClients = { address: "00000000", clients: [] };
 const CLIENTS_MAX = 2_000;
 const HERE = /^here-([0-9a-f]{8}|[0-9a-f]{32})$/;

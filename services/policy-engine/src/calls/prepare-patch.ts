@@ -57,7 +57,7 @@ const DESCRIBED_ENTRIES_MAX = 500;
  * @throws QuorateError if the caller lacks a right, or this release cannot run the result
  */
 export function patchOfOperation(cib: Cib, job: PatchJob): AuthorizedChange | null {
-  const { caller, featureLevel, privateNames } = job;
+  const { caller, privateNames } = job;
   const allowed = admitChange({
     cib,
     operation: asReadNow(job.operation, cib),
@@ -66,7 +66,7 @@ export function patchOfOperation(cib: Cib, job: PatchJob): AuthorizedChange | nu
   });
   if (!allowed.ok) throw new QuorateError(allowed.error.code, allowed.error.message);
   if (allowed.value === null) return null;
-  const admitted = admitCibOperation({ cib, featureLevel }, allowed.value);
+  const admitted = admitCibOperation({ cib }, allowed.value);
   if (!admitted.ok) throw new QuorateError("QUORATE_CIB_INVALID", admitted.error.join("\n"));
   const { operation, result } = admitted.value;
   const applied = result === null ? applyOperation(cib, operation) : ok(result);

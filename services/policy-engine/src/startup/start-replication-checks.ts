@@ -1,7 +1,7 @@
 /** Connects the replication check to this machine's programs and to the other nodes (ADR 0047). */
 import { type XmlElement, configurationOf } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import { type Copy, type CopyReading, lacksReplicationCheck, runningCopies } from "@quorate/health";
+import { type Copy, type CopyReading, runningCopies } from "@quorate/health";
 import { readCopies } from "@quorate/machine";
 import {
   COPY_ANSWER_MS,
@@ -53,11 +53,9 @@ export function createClusterCopyCheck(
   engine: Pick<Engine, "replica" | "report">,
   queries: Pick<NodeQueries, "ask">,
 ): () => Promise<readonly Copy[]> {
-  async function readingsOf(node: NodeName): Promise<CopyReadings | "older"> {
+  async function readingsOf(node: NodeName): Promise<CopyReadings> {
     const answer = await queries.ask(node, { $case: "replication", value: {} }, COPY_ANSWER_MS);
-    if (answer?.$case === "replication") return JSON.parse(answer.value) as CopyReadings;
-    const peer = engine.report?.peers.find((one) => one.node === node);
-    return lacksReplicationCheck(peer?.version) ? "older" : {};
+    return answer?.$case === "replication" ? (JSON.parse(answer.value) as CopyReadings) : {};
   }
   const check = createReplicationCheck({
     engine,

@@ -4,7 +4,6 @@ import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { FenceRecord } from "@quorate/replica";
 import { probeRequest } from "./gateway-probes.ts";
 
-/** Gateways of earlier releases take this request for a probe, and continue. */
 export function cancelRequest(
   { fenceId, target, bootId }: Pick<FenceRecord, "fenceId" | "target" | "bootId">,
   authority: Authority,
@@ -13,7 +12,7 @@ export function cancelRequest(
   return { ...probe, target, targetBootId: bootId, isCancellation: true };
 }
 
-/** For a boot that has ended by itself. Gateways before 0.6.0 take this request for a probe. */
+/** For a boot that has ended by itself. */
 export function withdrawalRequest(
   { fenceId, target, bootId }: Pick<FenceRecord, "fenceId" | "target" | "bootId">,
   authority: Authority,

@@ -256,7 +256,7 @@ export class DcFencing {
    */
   #awaitsReading(replica: Replica, { target }: Waiting, { nowMs }: Time): boolean {
     const devices = fencePlan(planQuery(replica, target)).flat(2);
-    return this.#readingWait.leftMs(replica, devices, nowMs) > 0;
+    return this.#readingWait.leftMs(devices, nowMs) > 0;
   }
 
   #noteReboots({ nodes }: Replica): void {
@@ -339,7 +339,7 @@ export class DcFencing {
 
 /** Returns why a device of the target's plan cannot be used at the moment, or null if it can. */
 function whyNotReady(replica: Replica, device: FenceDevice, { target }: Waiting): string | null {
-  if (isUnread(replica, device)) return `no node has read the metadata of ${device.agent}`;
+  if (isUnread(device)) return `no node has read the metadata of ${device.agent}`;
   if (!lacksUnfencing(replica, device, target)) return null;
   return `${device.id} has not unfenced ${target}, so it cannot be relied on to cut it off`;
 }

@@ -14,15 +14,7 @@
  * No device is touched before the intent is committed. A timeout counts as `unknown`, never as
  * `succeeded`.
  */
-import {
-  type Authority,
-  type BootId,
-  DEVICE_DESCRIPTION_LEVEL,
-  type MonotonicMs,
-  type NodeName,
-  OFF_TIME_LEVEL,
-  type Time,
-} from "@quorate/core";
+import type { Authority, BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
 import {
   type FenceAction,
   type FenceDevice,
@@ -39,7 +31,7 @@ import {
 import type { Command, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import { type PlanPosition, nextInLevel, startOfLevel } from "./fence-request-sequence.ts";
-import type { GatewaySelection, UpgradeCheck } from "./gateway-selection.ts";
+import type { GatewaySelection } from "./gateway-selection.ts";
 import { OffStopwatch } from "./off-stopwatch.ts";
 import { SbdFencing, isSbdReply } from "./sbd-fencing.ts";
 import { LastHeartbeats, WatchdogCountdown, isWatchdog } from "./watchdog-countdown.ts";
@@ -62,7 +54,6 @@ export interface DcFencingContext {
   readonly node: NodeName;
   /** The nodes in the view. Each of them can act as a fencing gateway. */
   readonly members: readonly NodeName[];
-  readonly isUpgraded?: UpgradeCheck | undefined;
   /** When each node's last heartbeat arrived. By default, no heartbeats are known. */
   readonly heartbeats?: LastHeartbeats;
   /** True while the DC lets a rebooted node rejoin, instead of fencing its earlier boot. */
@@ -88,15 +79,13 @@ export interface FenceIntent {
 /** The state of a fencing whose intent has been committed. */
 interface Committed {
   readonly targetBootId: BootId | null;
-  /** False if the cluster's feature level has no record of isolations. */
-  readonly recordsIsolation: boolean;
   /**
    * The watchdog countdown, which starts when the fence intent is committed and runs while the
    * devices are tried.
    */
   readonly watchdog: WatchdogCountdown;
   readonly sbd: SbdFencing;
-  /** Null unless the target is known to have power, and the ledger can record the time. */
+  /** Null unless the target is known to have power. */
   readonly stopwatch: OffStopwatch | null;
   /**
    * The DC's latest authority (term and view). Gateways refuse requests that carry an older
@@ -178,11 +167,10 @@ export class FenceOperation {
     const targetBootId = replica.nodes.get(this.intent.target)?.bootId ?? null;
     const watchdog = new WatchdogCountdown(replica, this.intent);
     const sbd = new SbdFencing(replica, this.intent);
-    const recordsIsolation = replica.featureLevel >= DEVICE_DESCRIPTION_LEVEL;
     const { action, plan, hasPower } = this.intent;
-    const isTimed = hasPower && action !== "on" && replica.featureLevel >= OFF_TIME_LEVEL;
+    const isTimed = hasPower && action !== "on";
     const stopwatch = isTimed ? new OffStopwatch(plan) : null;
-    const committed = { authority, targetBootId, recordsIsolation, watchdog, sbd, stopwatch };
+    const committed = { authority, targetBootId, watchdog, sbd, stopwatch };
     return this.#send(committed, time);
   }
 
@@ -381,10 +369,10 @@ export class FenceOperation {
     return this.#end(this.#failure, null, time);
   }
 
-  #succeed({ recordsIsolation, stopwatch }: Committed, time: Time): DcEffect {
+  #succeed({ stopwatch }: Committed, time: Time): DcEffect {
     const ids = this.#devices;
     const used = this.level.flat().filter(({ id }) => ids.length === 0 || ids.includes(id));
-    const isIsolated = recordsIsolation && !used.some(provesBootEnded);
+    const isIsolated = !used.some(provesBootEnded);
     const ended = this.#ended("succeeded", ids.length === 0 ? null : ids.join(","), time);
     if (isIsolated) return { kind: "propose", command: { ...ended, isIsolated } };
     const offTime = stopwatch?.read(this.level, ids) ?? null;

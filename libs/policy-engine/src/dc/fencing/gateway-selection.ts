@@ -6,13 +6,6 @@
 import type { BootId, NodeName } from "@quorate/core";
 import { type FenceDevice, gatewaysFor, nodesAllowedFor } from "@quorate/fencing-gateway";
 import { type FenceRecord, type Replica, isStartedOn } from "@quorate/replica";
-import { laggingDevices } from "../../fence-state/power-ons.ts";
-
-/**
- * True if the node's gateway distrusts a stale "off", and can abort a power-on. Where the check is
- * absent, every gateway does. With `level`, true if the node supports that feature level.
- */
-export type UpgradeCheck = (node: NodeName, level?: number) => boolean;
 
 export interface GatewayQuery {
   readonly replica: Replica;
@@ -27,7 +20,6 @@ export interface GatewayQuery {
    * earlier request may hang.
    */
   readonly busy: readonly NodeName[];
-  readonly isUpgraded?: UpgradeCheck | undefined;
 }
 
 /**
@@ -50,7 +42,7 @@ export class GatewaySelection {
 
   /** Returns the gateway to use, or null if no member but the target may run the devices. */
   choose(query: GatewayQuery): NodeName | null {
-    const { replica, target, devices, node, members, busy, isUpgraded = () => true } = query;
+    const { replica, target, devices, node, members, busy } = query;
     const able = gatewaysFor(devices, members).filter((member) => member !== target);
     const ready = able.filter((one) => devices.some(({ id }) => isStartedOn(replica, id, one)));
     const nearest = [...(ready.includes(node) ? [node] : []), ...ready];
@@ -62,9 +54,7 @@ export class GatewaySelection {
     const ranked = [...new Set([...first, ...free, ...nearest, ...allowed, ...able])];
     const failures = this.#failures.get(target)?.get(nameOf(devices)) ?? [];
     const tried = triedInThisRound(failures, able);
-    const untried = ranked.filter((gateway) => !tried.has(gateway));
-    const mayBeStale = laggingDevices(replica, target, devices).length > 0;
-    return (mayBeStale ? untried.find(isUpgraded) : undefined) ?? untried[0] ?? null;
+    return ranked.find((gateway) => !tried.has(gateway)) ?? null;
   }
 
   failed(target: NodeName, devices: readonly FenceDevice[], gateway: NodeName): void {

@@ -5,7 +5,7 @@
  * Source: docs/adr/0011-fencing.md.
  */
 import { attribute, clusterValue } from "@quorate/cib";
-import { DEVICE_DESCRIPTION_LEVEL, type NodeName } from "@quorate/core";
+import type { NodeName } from "@quorate/core";
 import {
   type FenceDevice,
   describeDevice,
@@ -29,7 +29,7 @@ const SUBJECT_PARAMETERS: readonly string[] = ["devices", "key", "port", "plug"]
 /** Adds an unfencing for each member that needs one, before all that needs access there. */
 export function withImpliedUnfencing(graph: Graph, replica: Replica): Graph {
   const { cib, view, nodes } = replica;
-  const devices = fenceDevices(cib.root).filter((device) => isImplied(replica, device));
+  const devices = fenceDevices(cib.root).filter(isImplied);
   if (devices.length === 0 || !isFencingEnabled(cib.root)) return graph;
   if (clusterValue(cib, "maintenance-mode")) return graph;
   const downed = new Set(graph.actions.flatMap((action) => action.downed ?? []));
@@ -71,7 +71,7 @@ export function devicesBefore(action: Action, { cib }: Replica): readonly FenceD
  * progress could undo it.
  */
 export function lacksUnfencing(replica: Replica, device: FenceDevice, node: NodeName): boolean {
-  if (!isImplied(replica, device) || !isReservation(device)) return false;
+  if (!isImplied(device) || !isReservation(device)) return false;
   return !hasUnfenced(replica, device, node) && runsResources(replica, node);
 }
 
@@ -92,11 +92,9 @@ function runsResources({ cib }: Replica, node: NodeName): boolean {
   return history.some((one) => attribute(one, "class") !== "stonith" && isActive(one));
 }
 
-/** A DC of an earlier release would not unfence a node that has rebooted, and so lock it out. */
-function isImplied({ featureLevel }: Replica, device: FenceDevice): boolean {
+function isImplied(device: FenceDevice): boolean {
   const isDeclared = device.context?.providesUnfencing === true;
-  const isNeeded = !isDeclared && describeDevice(device).needsUnfencing;
-  return isNeeded && featureLevel >= DEVICE_DESCRIPTION_LEVEL;
+  return !isDeclared && describeDevice(device).needsUnfencing;
 }
 
 function entryOf(device: FenceDevice, node: NodeName): string {

@@ -1,6 +1,6 @@
 /** Tests the power-on after a reboot of the node `c`, which has two devices. */
 import { parseCib } from "@quorate/cib";
-import { POWER_ON_LEVEL } from "@quorate/core";
+import { FEATURE_LEVEL } from "@quorate/core";
 import { type FenceRequest, fenceDevices } from "@quorate/fencing-gateway";
 import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
@@ -8,7 +8,6 @@ import type { DcEffect } from "../../io/effects.ts";
 import { StaleOffTimer } from "../../liveness/stale-off-timer.ts";
 import { raceRole } from "../../two-node/fence-race.ts";
 import { probeRequest } from "./gateway-probes.ts";
-import { GatewaySelection } from "./gateway-selection.ts";
 import { PowerOnRetries } from "./power-on-retries.ts";
 
 const AUTHORITY = { term: 1, view: 1 };
@@ -23,22 +22,20 @@ class Reboot {
   readonly replica: Replica;
   readonly sent: (FenceRequest & { gateway: string })[] = [];
   showsOn: readonly string[] = [];
-  upgraded: readonly string[] = ["a", "b"];
-  readonly context = {
-    authority: AUTHORITY,
-    members: ["b", "a"],
-    isUpgraded: (node: string) => this.upgraded.includes(node),
-  };
+  readonly context = { authority: AUTHORITY, members: ["b", "a"] };
   readonly #effects: DcEffect[] = [];
   readonly #retries: PowerOnRetries;
   #time = { nowMs: 0, wallMs: 0 };
 
-  constructor(featureLevel = POWER_ON_LEVEL) {
+  constructor() {
     const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
       <crm_config/><nodes/><resources>${device("bmc")}${device("other")}</resources>
       <constraints/></configuration><status/></cib>`);
     if (!parsed.ok) throw new Error("the document is invalid");
-    const replica = { ...createReplica(["a", "b", "c"], parsed.value.cib), featureLevel };
+    const replica = {
+      ...createReplica(["a", "b", "c"], parsed.value.cib),
+      featureLevel: FEATURE_LEVEL,
+    };
     this.replica = replica;
     const emit = (effect: DcEffect): void => void this.#effects.push(effect);
     this.#retries = new PowerOnRetries({ node: "a", name: "1", replica, emit });
@@ -132,50 +129,13 @@ test.each(["intent", "confirmation"])("a new %s cancels a reboot that is settled
   ]);
 });
 
-test("an older gateway gets no retry", () => {
-  const reboot = new Reboot(POWER_ON_LEVEL - 1);
-  reboot.upgraded = ["a"];
-  reboot.run(30_000);
-  expect(reboot.ons).toEqual(["bmc by a"]);
-});
-
-test("an older gateway reads the status if no other can", () => {
-  const reboot = new Reboot(POWER_ON_LEVEL - 1);
-  reboot.upgraded = [];
-  reboot.run(30_000);
-  expect([...new Set(reboot.sent.map(({ action }) => action))]).toEqual(["status"]);
-});
-
-test("an older gateway is the last choice while off is distrusted", () => {
-  const reboot = new Reboot(POWER_ON_LEVEL - 1);
-  const { replica, context } = reboot;
-  const devices = fenceDevices(replica.cib.root);
-  const query = { ...context, replica, target: "c", devices, node: "a", busy: [] };
-  const gateways = new GatewaySelection();
-  reboot.upgraded = ["a"];
-  expect(gateways.choose(query)).toBe("b");
+test("a node that is started after the last retry yields for the lag", () => {
+  const reboot = new Reboot();
+  reboot.showsOn = ["other"];
+  reboot.run(130_000);
   reboot.join("second");
-  expect(gateways.choose(query)).toBe("a");
-  gateways.failed("c", devices, "a");
-  expect(gateways.choose(query)).toBe("b");
-});
-
-test.each([POWER_ON_LEVEL - 1, POWER_ON_LEVEL])(
-  "level %d: a node that is started after the last retry yields for the lag",
-  (level) => {
-    const reboot = new Reboot(level);
-    reboot.showsOn = ["other"];
-    reboot.run(130_000);
-    reboot.join("second");
-    reboot.run(5_000);
-    expect(reboot.extraRaceDelayMs).toBe(70_000);
-  },
-);
-
-test("a reboot by an older DC does not lengthen the race delay", () => {
-  const reboot = new Reboot(POWER_ON_LEVEL - 1);
-  reboot.join("second");
-  expect(reboot.extraRaceDelayMs).toBe(0);
+  reboot.run(5_000);
+  expect(reboot.extraRaceDelayMs).toBe(70_000);
 });
 
 test("a power supply that stays off is trusted after the lag, also after a restart", () => {

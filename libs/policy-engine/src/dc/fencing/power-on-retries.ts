@@ -7,13 +7,7 @@
  * confirmation. Source: docs/adr/0045-slow-devices.md.
  */
 import { clusterValue } from "@quorate/cib";
-import {
-  type Authority,
-  DOCUMENTS_LEVEL,
-  type MonotonicMs,
-  type NodeName,
-  type Time,
-} from "@quorate/core";
+import type { Authority, MonotonicMs, NodeName, Time } from "@quorate/core";
 import {
   type FenceReply,
   isFencingEnabled,
@@ -34,7 +28,7 @@ import {
 } from "../../fence-state/power-ons.ts";
 import { cancelRequest } from "./cancel-request.ts";
 import { probeRequest } from "./gateway-probes.ts";
-import { GatewaySelection, type UpgradeCheck } from "./gateway-selection.ts";
+import { GatewaySelection } from "./gateway-selection.ts";
 
 /** The last `on` is sent after this time. BMCs refuse the command for up to a minute. */
 const RETRY_MS = 90_000;
@@ -52,7 +46,6 @@ export interface PowerOnContext {
   readonly authority: Authority;
   /** The members that can act as a gateway. */
   readonly members: readonly NodeName[];
-  readonly isUpgraded: UpgradeCheck;
 }
 
 interface PowerOnOptions {
@@ -134,8 +127,6 @@ export class PowerOnRetries {
     const isInTime = error === null && time.nowMs < untilMs;
     if (gateway === null || !isInTime || !this.#mayRetry(watch)) return pause(watch, time);
     watch.retriedAtMs = time.nowMs;
-    // An older gateway could not be made to abort the command
-    if (!context.isUpgraded(gateway)) return pause(watch, time);
     this.#send(watch, "on", gateway, context);
   }
 
@@ -180,7 +171,7 @@ export class PowerOnRetries {
   /** Follows the log, and aborts the requests that it has overtaken. */
   #update(context: PowerOnContext, time: Time): void {
     const { replica } = this.#options;
-    if (replica.applied === this.#applied || replica.featureLevel < DOCUMENTS_LEVEL) return;
+    if (replica.applied === this.#applied) return;
     this.#applied = replica.applied;
     const previous = this.#watches;
     this.#watches = new Map();
@@ -235,11 +226,7 @@ export class PowerOnRetries {
     if (!isBack && state === "open" && time.nowMs - watch.sinceMs > AGE_MS_MAX)
       return this.#commit(watch, "overdue", null, time);
     const query = { replica, node, target: fence.target, devices: [device], busy: [] };
-    // Prefer a gateway that may send the `on` after the read
-    const members = isBack ? context.members : context.members.filter(context.isUpgraded);
-    const gateway =
-      this.#gateways.choose({ ...query, members }) ??
-      this.#gateways.choose({ ...query, members: context.members });
+    const gateway = this.#gateways.choose({ ...query, members: context.members });
     if (gateway === null || this.#isHeld(watch)) return pause(watch, time);
     this.#send(watch, "status", gateway, context);
   }

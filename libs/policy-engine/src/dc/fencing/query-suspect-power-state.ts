@@ -19,7 +19,7 @@ import type { Replica } from "@quorate/replica";
 import type { Suspect } from "../../liveness/liveness.ts";
 import { planQuery } from "../../fence-state/fence-planning.ts";
 import { probeRequest } from "./gateway-probes.ts";
-import { GatewaySelection, type UpgradeCheck } from "./gateway-selection.ts";
+import { GatewaySelection } from "./gateway-selection.ts";
 
 /**
  * The pauses between successive checks of one device while a node is silent. The last value
@@ -48,7 +48,6 @@ export interface PowerCheckContext {
   readonly authority: Authority;
   /** The members that can act as a gateway. */
   readonly members: readonly NodeName[];
-  readonly isUpgraded?: UpgradeCheck | undefined;
   /** Ids of the devices that a fencing is using. */
   readonly devicesInUse: ReadonlySet<string>;
 }
@@ -194,7 +193,7 @@ export class PowerChecks {
     context: PowerCheckContext,
     nowMs: MonotonicMs,
   ): readonly DcEffect[] {
-    const { authority, members, isUpgraded } = context;
+    const { authority, members } = context;
     const { devices, key, pending, dueAtMs } = supply;
     // Do not wait for a gateway that has itself become unresponsive
     const isAwaited = pending !== null && members.includes(pending.gateway);
@@ -202,7 +201,7 @@ export class PowerChecks {
     const recent = (this.#checkedAtMs.get(key) ?? []).filter((atMs) => nowMs - atMs <= MINUTE_MS);
     if (recent.length >= CHECKS_PER_MINUTE_MAX || isInUse(supply, context)) return [];
     const replica = this.#replica;
-    const wanted = { replica, target, devices, node: this.#node, members, isUpgraded, busy: [] };
+    const wanted = { replica, target, devices, node: this.#node, members, busy: [] };
     const gateway = this.#gateways.choose(wanted);
     if (gateway === null) return [];
     this.#checkedAtMs.set(key, [...recent, nowMs]);
@@ -216,7 +215,7 @@ export class PowerChecks {
       target,
       targetBootId: replica.nodes.get(target)?.bootId ?? null,
       devices,
-      // Time out before fencing begins, because older gateways cannot abort a check
+      // The answer is of no use once fencing has begun
       timeoutMs: Math.floor(Math.min(leftMs, TIMEOUT_MS_MAX)),
       isAdvisory: true,
     };

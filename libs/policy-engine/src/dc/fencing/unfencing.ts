@@ -20,12 +20,12 @@ import {
   isSwitch,
   mayFence,
   requestTimes,
+  fenceDevices,
 } from "@quorate/fencing-gateway";
 import type { Action } from "@quorate/transition";
 import { type Command, type Replica, ownAlarm } from "@quorate/replica";
 import type { FenceCompletion } from "./dc-fencing.ts";
 import type { DcEffect } from "../../io/effects.ts";
-import { devicesInEffect } from "../../fence-state/fence-planning.ts";
 import { NODE_UNFENCED, UNFENCED_DEVICES } from "../../fence-state/unfencing-attributes.ts";
 import { UNFENCED_DEVICES_META, hasUnfenced } from "./implied-unfencing.ts";
 import { RetryBackoff } from "./retry-backoff.ts";
@@ -282,7 +282,7 @@ function digestsOf(meta: Action["meta"]): Readonly<Record<string, string>> {
  * the node. If the scheduler listed no devices, any device that covers the node is enough.
  */
 function devicesOf({ target, digests }: Order, replica: Replica): FenceLevel {
-  const able = devicesInEffect(replica).filter(
+  const able = fenceDevices(replica.cib.root).filter(
     (device) => mayFence(device, target) && isSwitch(device),
   );
   const text = digests[UNFENCED_DEVICES] ?? digests["#digests-all"] ?? "";
@@ -309,7 +309,7 @@ function failureOf({ target, actionId }: RunningOrder, detail: string): FenceCom
 
 type Alarm = Extract<Command, { readonly kind: "alarm" }>;
 
-/** Builds an event as an `alarm` log entry, which older versions can apply too. */
+/** Builds an event as an `alarm` log entry. */
 function alarm(
   { target, atMs, id }: { readonly target: NodeName; readonly atMs: number; readonly id: string },
   type: "fencing.unfenced" | "fencing.unfencing-failed",

@@ -53,7 +53,7 @@ export function watchdogGap(replica: Replica, fenceTarget: FenceTarget): string 
 /**
  * Returns why elapsed time proves nothing about a node that `quorate recover` cut off, or null for
  * any other node. Such a node never sees this cluster's fence intent, and may get its leases from
- * the previous cluster. A store that release 0.4.0 recovered still holds the node's notice.
+ * the previous cluster. A recovered store may still hold the node's notice.
  */
 export function recoveryGap({ nodes }: Pick<Replica, "nodes">, node: NodeName): string | null {
   if (nodes.get(node)?.isCutOff !== true) return null;

@@ -4,7 +4,6 @@
  * between two starts nor let optional followers pass. Source: docs/internals/disks.md.
  */
 import type { XmlElement } from "@quorate/cib";
-import { DISK_LEVEL } from "@quorate/core";
 import { DISK_META, NO_DISK, isProbe } from "@quorate/executor";
 import type { PossibleMount, Refusal } from "@quorate/interlock";
 import { usesDisk, uuidOf } from "@quorate/ocf";
@@ -44,7 +43,7 @@ export function withDiskGrants(
   const { replica, configuration, diskRequests } = context;
   const operations = graph.actions.filter(isOperation).filter(({ agent }) => usesDisk(agent));
   const starts = operations.filter(({ task }) => task === "start");
-  if (starts.length === 0 || replica.featureLevel < DISK_LEVEL) {
+  if (starts.length === 0) {
     diskRequests.onPlan([], []);
     return { graph, held: new Set(), refusals: [] };
   }

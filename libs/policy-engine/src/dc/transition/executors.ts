@@ -12,18 +12,14 @@ import {
   type Time,
 } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport, OperationResult } from "@quorate/executor";
-import { usesDisk } from "@quorate/ocf";
 import {
-  type Holder,
   type NodeCondition,
   type Replica,
   type ViewMember,
-  allHolders,
   grantFor,
   historyOf,
   needsGrant,
   nodeState,
-  resourceHistory,
   activeOn,
   isLost,
 } from "@quorate/replica";
@@ -32,7 +28,6 @@ import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
 import type { DcConfig } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
 import { isAskedToLeave } from "../../node-state/leave-request.ts";
-import { resultsForLevel } from "./degraded-primary.ts";
 import {
   type CommandBody,
   ExecutorLink,
@@ -161,25 +156,6 @@ export class Executors {
       this.links.set(node, link);
       this.closed.delete(node);
       this.#request([link.claim(authority, dc, time.nowMs)]);
-    }
-  }
-
-  /**
-   * Call when the feature level has changed, which may have begun a new holder ledger, or the
-   * counting of disks. The executors' histories have the disks that the ledger lacks.
-   */
-  reclaimUncovered(): void {
-    const { cib, ledger } = this.#options.replica;
-    const mayLackDisk = ({ resource, node, disks }: Holder): boolean => {
-      const { class: kind = "", type = "" } =
-        resourceHistory(cib, node, resource)?.attributes ?? {};
-      return disks === undefined && usesDisk({ class: kind, type });
-    };
-    const lacking = new Set(
-      allHolders(ledger).flatMap((one) => (mayLackDisk(one) ? one.node : [])),
-    );
-    for (const node of this.#joined) {
-      if (!ledger.covered.has(node) || lacking.has(node)) this.#readHistory(node);
     }
   }
 
@@ -434,7 +410,7 @@ export class Executors {
 
   #forLog(node: NodeName, results: readonly OperationResult[]): readonly OperationResult[] {
     const { replica } = this.#options;
-    return withoutInconclusiveProbes(resultsForLevel(results, replica.featureLevel), replica, node);
+    return withoutInconclusiveProbes(results, replica, node);
   }
 
   #request(requests: readonly OutgoingRequest[]): void {

@@ -166,8 +166,8 @@ export class HolderProbes {
 }
 
 /**
- * Returns the results with each inconclusive probe of a holder marked as cancelled. No release
- * records a cancelled operation, so the last known state stands, and the probe stays due.
+ * Returns the results with each inconclusive probe of a holder marked as cancelled. The replica
+ * records no cancelled operation, so the last known state stands, and the probe stays due.
  */
 export function withoutInconclusiveProbes(
   results: readonly OperationResult[],

@@ -3,13 +3,7 @@
  * cost no log entry.
  */
 import { readOperationOption } from "@quorate/cib";
-import {
-  type LogIndex,
-  type MonotonicMs,
-  type NodeName,
-  PENDING_OPERATIONS_LEVEL,
-  type Time,
-} from "@quorate/core";
+import type { LogIndex, MonotonicMs, NodeName, Time } from "@quorate/core";
 import { changesState } from "@quorate/executor";
 import { type Command, type Replica, transientAttribute } from "@quorate/replica";
 import { PENDING_ATTRIBUTE, pendingText } from "../../resource-state/pending-operations.ts";
@@ -36,8 +30,8 @@ export class PendingPublisher {
 
   /** Returns the changes to propose. `name` identifies this DC's leadership term. */
   tick(name: string, open: () => readonly OpenOperation[], { nowMs, wallMs }: Time): Command[] {
-    const { cib, view, applied, featureLevel } = this.#replica;
-    if (featureLevel < PENDING_OPERATIONS_LEVEL || nowMs - this.#scannedAtMs < SCAN_MS) return [];
+    const { cib, view, applied } = this.#replica;
+    if (nowMs - this.#scannedAtMs < SCAN_MS) return [];
     this.#scannedAtMs = nowMs;
     const running = open().filter(isRecorded);
     const seen = running.map(({ operation: { transitionKey: key } }) => {

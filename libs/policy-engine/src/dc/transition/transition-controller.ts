@@ -24,7 +24,6 @@ import { awaitingProbes, clearedHistory, correctedResources } from "./cleared-hi
 import type { CommandBody } from "./executor-link.ts";
 import { DcFencing, type FenceCompletion } from "../fencing/dc-fencing.ts";
 import type { DcFencingContext, LocalDistrust } from "../fencing/fence-operation.ts";
-import type { UpgradeCheck } from "../fencing/gateway-selection.ts";
 import { DC_CHANGED } from "../../fence-state/interrupted-fencing.ts";
 import { FenceDelays } from "../fencing/fence-delays.ts";
 import { schedulerInput } from "../../snapshot/scheduler-input.ts";
@@ -77,7 +76,6 @@ export interface RunContext {
   readonly heartbeats: LastHeartbeats;
   /** The members that can act as a fencing-gateway. Default: all. */
   readonly gateways?: readonly NodeName[];
-  readonly isUpgraded?: UpgradeCheck | undefined;
   readonly awaitsAdmission?: DcFencingContext["awaitsAdmission"];
 }
 
@@ -371,7 +369,7 @@ export class TransitionController {
 
   /**
    * Call while nothing is in progress and no decision is due. An empty transition carries the
-   * report, because older releases must be able to apply it.
+   * report, which has no command of its own.
    */
   onIdle({ wallMs: atMs }: Time): void {
     const settled = this.#settlement.take();
@@ -578,8 +576,7 @@ export class TransitionController {
     const pauseMs = this.#pauses.before(action, context);
     // A reading changes a node attribute, so a new transition then replaces this one
     const devices = devicesBefore(action, replica);
-    const unreadMs =
-      devices.length === 0 ? 0 : this.#readingWait.leftMs(replica, devices, time.nowMs);
+    const unreadMs = devices.length === 0 ? 0 : this.#readingWait.leftMs(devices, time.nowMs);
     return Math.max(this.#delays.waitMs(action, time.nowMs), pauseMs, unreadMs);
   }
 

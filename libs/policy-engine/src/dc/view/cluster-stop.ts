@@ -11,7 +11,7 @@ import {
   clusterStopBoots,
   isClusterStopRequested,
 } from "@quorate/cib";
-import { CLUSTER_STOP_LEVEL, type MonotonicMs, type Time } from "@quorate/core";
+import type { MonotonicMs, Time } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { type Replica, hasFenceIntent, votersOf } from "@quorate/replica";
 import { readState } from "@quorate/scheduler";
@@ -72,7 +72,6 @@ export class ClusterStop {
    */
   needsSuccessor(report: MembershipReport): boolean {
     const { replica } = this.#options;
-    if (replica.featureLevel < CLUSTER_STOP_LEVEL) return false;
     if (votersOf(replica.roster?.members ?? {}).length === 1) return false;
     const isStarting = replica.view.members.length === 0 && !isClusterStopRequested(replica.cib);
     return isStarting && isKeptOut(replica, report);

@@ -1,5 +1,4 @@
 /** Describes why a condemned node is lost, for the view that removes it. */
-import { DOCUMENTS_LEVEL } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { LostNode } from "@quorate/replica";
 import type { ViewRules } from "../../io/engine-config.ts";
@@ -11,12 +10,11 @@ export interface LossEvidence {
   readonly suspect: Suspect;
   readonly report: MembershipReport;
   readonly reportAgeMs: number;
-  readonly featureLevel: number;
   readonly rules: ViewRules;
 }
 
 export function describeLoss(evidence: LossEvidence): LostNode {
-  const { suspect, report, reportAgeMs, featureLevel, rules } = evidence;
+  const { suspect, report, reportAgeMs, rules } = evidence;
   const { node, symptom, hold, endedBy, kernelLog } = suspect;
   const peer = report.peers.find((one) => one.node === node);
   const lost = (reason: string): LostNode => ({ node, reason, how: "lost" });
@@ -34,9 +32,7 @@ export function describeLoss(evidence: LossEvidence): LostNode {
     ...(endedBy === null ? [] : [endedBy]),
   ];
   const times = links.flatMap(({ silentMs }) => silentMs ?? []);
-  // Older versions would not store `silentMs`
-  const isKnown = times.length > 0 && featureLevel >= DOCUMENTS_LEVEL;
-  const more = isKnown ? { silentMs: Math.round(Math.min(...times)) } : {};
+  const more = times.length > 0 ? { silentMs: Math.round(Math.min(...times)) } : {};
   return { ...lost(reason.join("; ")), ...more, ...(kernelLog === undefined ? {} : { kernelLog }) };
 }
 

@@ -10,7 +10,6 @@ import type { DcEffect } from "../../io/effects.ts";
 import type { Liveness, Suspect } from "../../liveness/liveness.ts";
 import { holdsFencing } from "../../fence-state/drill-hold.ts";
 import { PowerChecks, type RecentChecks } from "../fencing/query-suspect-power-state.ts";
-import type { UpgradeCheck } from "../fencing/gateway-selection.ts";
 import { UnresponsiveNodes } from "./unresponsive-nodes.ts";
 import { SuspectEvents } from "./suspect-events.ts";
 
@@ -21,7 +20,6 @@ export interface SuspectMembersOptions {
   readonly replica: Replica;
   readonly liveness: Liveness;
   readonly recentChecks: RecentChecks;
-  readonly isUpgraded: UpgradeCheck;
   readonly emit: (effect: DcEffect) => void;
 }
 
@@ -72,8 +70,7 @@ export class SuspectMembers {
   checkPower(authority: Authority, devicesInUse: ReadonlySet<string>, time: Time): void {
     const suspects = this.#silent;
     const members = suspects.length === 0 ? [] : this.responsive;
-    const { isUpgraded } = this.#options;
-    const context = { suspects, authority, members, isUpgraded, devicesInUse };
+    const context = { suspects, authority, members, devicesInUse };
     for (const effect of this.#checks.advance(context, time)) this.#options.emit(effect);
   }
 

@@ -22,10 +22,7 @@ export interface ReachNote {
   readonly atMs: WallMs;
 }
 
-/**
- * Returns the log entry that records an unreachable node. Older versions apply the entry as a plain
- * event.
- */
+/** Returns the log entry that records an unreachable node. */
 export function unreachedNote({ dc, node, requestId, atMs }: ReachNote): Alarm {
   const message = `${dc} cannot reach ${node}, but other nodes can: transferring leadership`;
   const head = { kind: "alarm", atMs, requestId, severity: "warning" } as const;
@@ -41,7 +38,7 @@ export function reachedNote({ dc, node, requestId, atMs }: ReachNote): Alarm {
 
 /** True if another node could probably reach the peer's executor. */
 export function mayBeReached(
-  { majoritySuspects, state, progress, heardBy = [] }: PeerReport,
+  { majoritySuspects, state, progress, heardBy }: PeerReport,
   { admitProgressMs }: { readonly admitProgressMs: number },
 ): boolean {
   if (majoritySuspects) return false;
@@ -62,8 +59,8 @@ export function bridgesTo(
   unreached: PeerReport,
   { peers }: MembershipReport,
 ): readonly PeerReport[] {
-  // Version 0.1.0 does not report `heardBy`
-  const { heardBy = [] } = unreached;
+  const { heardBy } = unreached;
+  // While no node hears the peer, any that does not suspect it may yet have a path
   const hasPath = ({ node, state, mutual }: PeerReport): boolean =>
     state === "alive" && mutual && (heardBy.length === 0 || heardBy.includes(node));
   return peers

@@ -94,7 +94,7 @@ interface Subject {
 }
 
 function judge(input: ViewInput, subject: Subject): Verdict {
-  const { replica, report, liveness, rules } = input;
+  const { report, liveness, rules } = input;
   const { node, record, peer, entry } = subject;
   // A node that has ever been a member may be running resources, whatever it is configured as now
   const wasNeverMember = record.bootId === null && record.isCutOff !== true;
@@ -119,7 +119,7 @@ function judge(input: ViewInput, subject: Subject): Verdict {
   if (!liveness.isCondemned(node) || input.isUndecided?.(node) === true)
     return entry === undefined ? { kind: "awaited" } : { kind: "member", member: entry };
   const reportAgeMs = liveness.clock.nowMs - liveness.clock.reportedAtMs;
-  const evidence = { report, reportAgeMs, featureLevel: replica.featureLevel, rules };
+  const evidence = { report, reportAgeMs, rules };
   return { kind: "gone", gone: describeLoss({ ...evidence, suspect: liveness.of(node)! }) };
 }
 
@@ -150,9 +150,7 @@ function judgeBoot(input: ViewInput, subject: Subject, bootId: BootId): Verdict 
  * A boot that a majority does not hear would be admitted in that time, and then be lost and fenced.
  */
 function isUnheardByMajority({ replica, report }: ViewInput, peer: PeerReport): boolean {
-  const { node: subject, heardBy = [] } = peer;
-  // The membership service of 0.1.0 does not report this
-  if (heardBy.length === 0) return false;
+  const { node: subject, heardBy } = peer;
   const others = report.peers.filter(({ node }) => replica.roster?.members[node]?.votes !== false);
   const unaware = others.filter(
     ({ node, mutual }) => mutual && node !== subject && !heardBy.includes(node),

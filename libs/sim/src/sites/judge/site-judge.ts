@@ -40,8 +40,6 @@ export interface JudgePorts {
   readonly hasFaults: boolean;
   /** True if only the rules of judge-harm.ts apply, because the scheduler lies. */
   readonly judgesOnlyHarm: boolean;
-  /** True if the cluster began at a level at which a failed reload has the start's `on-fail`. */
-  readonly takesReloadForStart?: boolean;
   /** The guests that may be stopped only after a failure. */
   readonly sparedGuests?: readonly string[];
   readonly now: () => number;
@@ -229,10 +227,7 @@ export class SiteJudge {
   onFailure({ node, resource, task }: Pick<Call, "node" | "resource" | "task">): void {
     this.#restarts.onFailure({ resource, task });
     const primitive = this.#versions.at(-1)?.rules.primitives.get(primitiveOf(resource));
-    const isStart = task.startsWith("reload") && this.#ports.takesReloadForStart === true;
-    const tasks = isStart ? ["start", "promote"] : [task];
-    if (primitive?.fatalTasks.some((one) => tasks.includes(one)) ?? task === "stop")
-      this.onFenceRequest(node);
+    if (primitive?.fatalTasks.includes(task) ?? task === "stop") this.onFenceRequest(node);
   }
 
   /** The cleanup of a deleted resource is the request to forget it, even if it runs. */

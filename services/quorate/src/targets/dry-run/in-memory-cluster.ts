@@ -55,7 +55,7 @@ export function inMemoryCluster(
     },
     async cibApply(operation, by) {
       // A node before 0.5.0 cannot check a dry run, so its rules are applied here too
-      const valid = admitCibOperation({ cib: replica.cib, featureLevel: Infinity }, operation);
+      const valid = admitCibOperation(replica, operation);
       if (!valid.ok) throw new QuorateError("QUORATE_CIB_INVALID", valid.error.join("\n"));
       apply((about) => ({ kind: "cib", ...about, by, operation }));
       operations.push(operation);
