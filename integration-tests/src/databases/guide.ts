@@ -6,8 +6,7 @@ import { guideSteps } from "../testbed/guide-steps.ts";
 import { DEBIAN_12, selectedDebian } from "@quorate/fixtures/debian-release";
 import { installation } from "@quorate/fixtures/installation";
 
-/** If two pages have a title, the first only links to the last. */
-const PAGES = ["databases.md", "database-jobs.md", "../reference/older-releases.md"];
+const PAGES = ["databases.md", "database-jobs.md"];
 const POSTGRESQL_RECIPE = "/usr/lib/quorate/deploy/examples/postgresql.crm";
 
 /** Runs the steps of the section with this title. Debian 13 gets PostgreSQL 17, as the page says. */
@@ -19,7 +18,7 @@ export async function followSection(
   const sections = PAGES.flatMap((name) =>
     readFileSync(join(installation.root, "docs", "recipes", name), "utf8").split(/^(?=## )/m),
   );
-  const section = edit(sections.findLast((one) => one.startsWith(`## ${title}\n`)) ?? "");
+  const section = edit(sections.find((one) => one.startsWith(`## ${title}\n`)) ?? "");
   const hasVersion17 = title.includes("PostgreSQL") && selectedDebian() !== DEBIAN_12;
   const steps = guideSteps(hasVersion17 ? section.replaceAll(/\b15\b/g, "17") : section);
   if (steps.length === 0) throw new Error(`the manual has no section ${title} with steps`);

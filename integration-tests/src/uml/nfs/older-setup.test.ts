@@ -44,7 +44,7 @@ describe.runIf(HAS_UML)("an older NFS setup", { timeout: LIMIT_MS }, () => {
   });
 
   test("is corrected under mounted clients, without fencing, and the warning ends", async () => {
-    const steps = stepsOf("Correct an older NFS setup", "docs/reference/older-releases.md");
+    const steps = stepsOf("Correct an older setup");
     await follow(site, steps.toSpliced(STOP_COMMANDS, 0, ...stepsOf("Prepare the nodes")));
     await untilOkAndReady(site.machine("node1"));
     expect(await site.machine("client").must("cat /mnt/v[34]/before")).toBe("kept\nkept\n");

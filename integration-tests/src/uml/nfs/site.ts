@@ -28,9 +28,9 @@ export function makeSite(disk: { readonly isShared: boolean }): Promise<UmlMachi
   });
 }
 
-export function stepsOf(title: string, page: string = PAGE): readonly GuideStep[] {
-  const steps = sectionsOf(page).find((section) => section.title === title)?.steps ?? [];
-  if (steps.length === 0) throw new Error(`${page} has no section "${title}" with steps`);
+export function stepsOf(title: string): readonly GuideStep[] {
+  const steps = sectionsOf(PAGE).find((section) => section.title === title)?.steps ?? [];
+  if (steps.length === 0) throw new Error(`${PAGE} has no section "${title}" with steps`);
   return steps;
 }
 
