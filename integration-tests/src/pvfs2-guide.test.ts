@@ -3,6 +3,7 @@
  * and `join`. The output must match the guide. PVFS2 is faked, unless PVFS2_PREFIX names a real
  * installation.
  */
+import { randomBytes } from "node:crypto";
 import { execFileSync } from "node:child_process";
 import {
   copyFileSync,
@@ -169,6 +170,8 @@ function install(
   const boot = "cat /proc/sys/kernel/random/uuid > /run/boot-id";
   put("etc/rc.local", `#!/bin/sh\n${boot}\nexec env -i PATH="$PATH" systemctl boot\n`);
   put("etc/quorate/environment", "QUORATE_PATHS_BOOT_ID=/run/boot-id\n");
+  // The guide has the reader create this key, and copy it to every node
+  put("etc/pvfs2-ha.key", `${randomBytes(20).toString("hex")}\n`);
   // Copy the units to where `quorate install` puts them
   cpSync(join(root, "deploy", "systemd"), place("etc/systemd/system"), { recursive: true });
   const prefix = process.env["PVFS2_PREFIX"];

@@ -28,14 +28,18 @@ const NAMES = `
 - The client library uses short names for the same event: its \`type\` is \`${EXAMPLE}\`, and its \`data\` is the
   \`facts\` object shown here.
 - \`quorate alarm\` raises \`resource.alarm\`, or a type of your own.
-- All facts are strings. Later versions may add facts and event types.
+- All facts are strings. Later versions may add facts and event types. In the tables, a fact without an explanation means the same
+  as at its first appearance in that table.
 `;
+
+type Entry = readonly [type: string, kind: EventKind];
 
 export function eventsPage(): string {
   const kinds = eventKinds();
   const families = [...new Set(kinds.map(([type]) => familyOf(type)))];
   const tables = families.map((family) => {
-    const rows = kinds.filter(([type]) => familyOf(type) === family).map(rowOf);
+    const members = kinds.filter(([type]) => familyOf(type) === family);
+    const rows = members.map((member, at) => rowOf(member, members.slice(0, at)));
     return `\n## ${family}\n\n| type | severity | what happened | facts |\n|---|---|---|---|\n${rows.join("")}`;
   });
   return `${HEAD}\`\`\`json\n${exampleOf(EXAMPLE)}\n\`\`\`\n${NAMES}${tables.join("")}`;
@@ -45,8 +49,13 @@ function familyOf(type: string): string {
   return type.split(".")[0] ?? type;
 }
 
-function rowOf([type, { severity, meaning, facts }]: readonly [string, EventKind]): string {
-  const descriptions = Object.entries(facts).map(([name, what]) => `\`${name}\`: ${what}`);
+function rowOf([type, { severity, meaning, facts }]: Entry, earlier: readonly Entry[]): string {
+  const descriptions = Object.entries(facts).map(([name, what]) => {
+    const first = earlier.find(([, kind]) => Object.hasOwn(kind.facts, name));
+    const isRepeated =
+      first !== undefined && [first[1].facts[name], `as in \`${first[0]}\``].includes(what);
+    return isRepeated ? `\`${name}\`` : `\`${name}\`: ${what}`;
+  });
   return `| \`${type}\` | ${severity} | ${meaning} | ${descriptions.join("; ")} |\n`;
 }
 

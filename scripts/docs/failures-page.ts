@@ -29,6 +29,8 @@ export interface Table {
   readonly title: string;
   /** The shapes that have the same outcomes. */
   readonly shapes: readonly ShapeId[];
+  /** A shape without watchdogs. The table shows only the faults that differ by more than W. */
+  readonly baseline?: ShapeId;
   readonly columns: readonly (readonly [heading: string, victims: readonly Victim[]])[];
 }
 
@@ -42,9 +44,14 @@ export const TABLES: readonly Table[] = [
     shapes: ["three", "five", "two-witness"],
     columns: MAJORITY_COLUMNS,
   },
-  { title: "Three nodes with watchdogs only", shapes: ["watchdog"], columns: MAJORITY_COLUMNS },
+  {
+    title: "Three nodes with watchdogs only",
+    shapes: ["watchdog"],
+    baseline: "three",
+    columns: MAJORITY_COLUMNS,
+  },
   { title: "Two nodes", shapes: ["two"], columns: PAIR_COLUMNS },
-  { title: "Two nodes with SBD", shapes: ["two-sbd"], columns: PAIR_COLUMNS },
+  { title: "Two nodes with SBD", shapes: ["two-sbd"], baseline: "two", columns: PAIR_COLUMNS },
 ];
 
 const OUTCOMES: Readonly<Record<Outcome, string>> = {
@@ -62,7 +69,10 @@ const SWITCHED_OFF: Readonly<Record<Expectation["mayBeOff"], string>> = {
 };
 
 const WAITS: Readonly<Record<Wait, readonly [symbol: string, meaning: string]>> = {
-  tolerance: ["T", "[`pause-tolerance`](../pauses.md), which `quorate init` sets to 3, 10 or 30 s"],
+  tolerance: [
+    "T",
+    "[`pause-tolerance`](../pauses.md), which `quorate init` sets to 3, 10 or 30 s, and which is 0 if unset",
+  ],
   restart: ["R", "the wait for a service that is restarting"],
   hold: [
     "H",
@@ -95,6 +105,10 @@ nowhere else, or a node was fenced for this reason in the last hour. The last tw
 The times are upper limits from the crash, for a service that is monitored every 10 s and starts at once. Add your
 service's own stop and start. [benchmarks.md](../benchmarks.md#failover) has typical times, and \`quorate budget\` the limits of
 your configuration.
+`;
+
+const AS_BASELINE = `The previous table applies, with W added to the limits of each row in which a node may be fenced. These faults differ:
+
 `;
 
 const ROOMS = `
@@ -130,7 +144,7 @@ export function failuresPage(): string {
     `${waitMs(wait as Wait, DEFAULT_SETTINGS) / 1_000} s`,
   ]);
   const tables = TABLES.map((table) => `\n## ${table.title}\n\n${faultTable(table)}`);
-  return `${HEAD}\n${markdown([["", "stands for", "default"], ...symbols])}${tables.join("")}${ROOMS}${roomTable()}${TAIL}`;
+  return `${HEAD}\n${markdown([["", "stands for", "typical"], ...symbols])}${tables.join("")}${ROOMS}${roomTable()}${TAIL}`;
 }
 
 export function outcomeText(cell: Cell): string {
@@ -155,8 +169,11 @@ function roomTable(): string {
 }
 
 /** Faults with the same outcomes share a row. */
-function faultTable({ shapes, columns }: Table): string {
-  const cells = CELLS.filter(({ shape, victim }) => shape === shapes[0] && victim === "active");
+function faultTable(table: Table): string {
+  const { shapes, baseline, columns } = table;
+  const cells = CELLS.filter(
+    (cell) => cell.shape === shapes[0] && cell.victim === "active" && !followsBaseline(cell, table),
+  );
   const outcomesOf = (cell: Cell): readonly string[] => [
     ...columns.map(([, [victim]]) => outcomeText({ ...cell, victim: victim! })),
     SWITCHED_OFF[expectationOf(cell).mayBeOff],
@@ -164,7 +181,24 @@ function faultTable({ shapes, columns }: Table): string {
   const groups = Map.groupBy(cells, (cell) => outcomesOf(cell).join());
   const rows = [...groups.values()].map((group) => [faultsText(group), ...outcomesOf(group[0]!)]);
   const headings = ["fault", ...columns.map(([heading]) => heading), "node that may be fenced"];
-  return markdown([headings, ...rows]);
+  return `${baseline === undefined ? "" : AS_BASELINE}${markdown([headings, ...rows])}`;
+}
+
+/** Whether `AS_BASELINE` describes the outcomes of the cell's fault in every column. */
+function followsBaseline(cell: Cell, { baseline, columns }: Table): boolean {
+  const base = CELLS.find(({ shape, fault }) => shape === baseline && fault === cell.fault);
+  if (base === undefined) return false;
+  return columns.every(([, [victim]]) => {
+    const own = expectationOf({ ...cell, victim: victim! });
+    const { outcome, bound, mayBeOff } = expectationOf({ ...base, victim: victim! });
+    const waits: readonly Wait[] =
+      mayBeOff === "nobody" ? bound.waits : [...bound.waits, "watchdog"];
+    return (
+      own.outcome === outcome &&
+      own.mayBeOff === mayBeOff &&
+      boundText(own.bound) === boundText({ ...bound, waits })
+    );
+  });
 }
 
 function faultsText(cells: readonly Cell[]): string {

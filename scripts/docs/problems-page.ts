@@ -13,6 +13,8 @@ a problem begins or gets worse, and \`cluster.problem-ended\` when it is over or
 single problem, for up to 5 minutes after it was last seen. A problem is not reported as over while a worse one has replaced
 it, or while its node is lost. A clone that is starting first gets its start timeout and four monitor intervals for its
 promotion, 5 minutes at most.
+
+Where rolling work waits for a condition, \`quorate wait healthy\` does too, both without the delay.
 `;
 
 const SECTIONS = {

@@ -9,13 +9,17 @@ import { code, markdownTable } from "./markdown-table.ts";
 
 /** Facts about a running cluster that the short descriptions in the option lists leave out. */
 const NOTES: Readonly<Record<string, string>> = {
-  "concurrent-fencing":
-    "The default applies to simulations. A running cluster fences concurrently unless this is explicitly `false`",
+  "concurrent-fencing": "In a simulation, the default is `false`",
   "no-quorum-policy": "See [Without quorum](../failures.md#without-quorum)",
   "pause-tolerance": "`quorate init` [sets it](../pauses.md#set-the-tolerance)",
+  "placement-strategy":
+    "Among nodes of equal score, `balanced` takes the one with the most free capacity, and then the one with the fewest resources",
   "stonith-watchdog-timeout": "-1 derives the time from the [watchdog](../fencing.md#watchdog)",
   "two-node": "`quorate join` [sets it](../two-nodes.md#turning-the-mode-on-and-off)",
 };
+
+/** Defaults that differ in a running cluster from the scheduler's, which the option lists have. */
+const LIVE_DEFAULTS: Readonly<Record<string, string>> = { "concurrent-fencing": "true" };
 
 const OPERATIONS: Readonly<Record<string, string>> = {
   description: "A comment",
@@ -70,7 +74,7 @@ Set one with \`quorate resource set-meta RESOURCE NAME VALUE\`, or for all resou
 ${optionTable(OPTION_LISTS.primitive().parameters)}
 ## Operation options
 
-Set them after \`op\`, as in \`quorate resource create web nginx op monitor interval=20s timeout=30s\`, or for all operations with
+Set them after \`op\`, as in \`quorate resource create web systemd:nginx op monitor interval=20s timeout=30s\`, or for all operations with
 \`quorate configure op_defaults NAME=VALUE\`.
 
 ${optionTable(operations)}`;
@@ -81,7 +85,7 @@ function optionTable(options: readonly DescribedParameter[]): string {
     if (about === "") throw new Error(`the option ${name} has no description`);
     const values = choices.length === 0 ? type : choices.map(code).join(", ");
     const meaning = NOTES[name] === undefined ? about : `${about}. ${NOTES[name]}`;
-    return [code(name), code(byDefault ?? ""), values, meaning];
+    return [code(name), code(LIVE_DEFAULTS[name] ?? byDefault ?? ""), values, meaning];
   });
   return markdownTable(["name", "default", "values", "meaning"], rows);
 }

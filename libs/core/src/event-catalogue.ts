@@ -294,8 +294,7 @@ export const EVENT_CATALOGUE = {
       gateway: "the node that drives the first device",
       reason: "the reason",
       devices: "the device ids, separated by spaces",
-      member:
-        "`true` if the node was still a member, and so gets no `node.lost`; from feature level 6 on",
+      member: "`true` if the node was still a member, and so gets no `node.lost`",
     },
     example: {
       node: "node2",
@@ -323,7 +322,7 @@ export const EVENT_CATALOGUE = {
       device: "the device that confirmed it",
       detail: "the device's response",
       elapsedMs: "time since `fencing.started`",
-      isolated: "`true` if the node only lost its storage or network; from feature level 6 on",
+      isolated: "`true` if the node only lost its storage or network",
     },
     example: {
       node: "node2",

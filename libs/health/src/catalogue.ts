@@ -236,7 +236,7 @@ export const OF_DC = {
     legacy: "none",
   },
   "disk-shared/undeclared": {
-    about: "two resources from before the upgrade to 0.8.0 have file systems with one UUID",
+    about: "two resources that predate the check of UUIDs have file systems with one UUID",
     summary: "{resource} and {id} have file systems with the same UUID, {uuid}",
     remedy:
       "If their disks are copies, declare that, which restarts {resource}: {command}. Otherwise disable one of them now",
@@ -592,6 +592,8 @@ export const OF_CLUSTER = {
     accept: "possible",
   },
   "fencing/check": {
+    about:
+      'a fence device failed its last check. It is still used, and its "off" counts as a fencing even for a running node',
     summary: "{node} cannot be fenced: its fence device failed the last check",
     remedy: "For details, run `{command}`",
     command: "quorate fence rehearse",

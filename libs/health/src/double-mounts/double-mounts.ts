@@ -1,5 +1,5 @@
 /**
- * Finds the disks that a change newly gives to two resources (docs/reference/resource-changes.md).
+ * Finds the disks that a change newly gives to two resources (docs/reference/disks.md).
  * Pure. It needs the whole CIB, because no constraint ties such resources to each other.
  */
 import {

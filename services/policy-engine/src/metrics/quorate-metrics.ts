@@ -192,7 +192,7 @@ function fencingMetrics({ proofs, status }: QuorateSource): readonly MetricFamil
     ),
     gauge(
       "quorate_fencing_proof_failed",
-      "Whether the last fence device check failed, so that the node cannot be fenced",
+      "Whether the last fence device check for the node failed",
       known.map(([node, { failedSinceMs }]) => [{ node }, failedSinceMs !== null]),
     ),
     gauge("quorate_fencing_pending", "Nodes that are being fenced", [
