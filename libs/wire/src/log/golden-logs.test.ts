@@ -39,6 +39,10 @@ function replayWithoutDrills(log) {
   return state;
 }
 
+test.each(logsOf("0.8.0"))("a log of 0.8.0 replays to exactly its state: $profile", (log) => {
+  expect(plainState(replicaAfter(log))).toEqual(log.state);
+});
+
 test.each(logsOf("0.7.0"))("a log of 0.7.0 replays to exactly its state: $profile", (log) => {
   expect(plainState(replicaAfter(log))).toEqual(log.state);
 });
