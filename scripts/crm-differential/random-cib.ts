@@ -1,6 +1,7 @@
 /**
  * Draws a CIB with groups, clones, templates, shared sets, constraints and earlier moves. The
- * recording has only the seed and a digest, so a change here needs `record:crm -- --again`.
+ * recording has only the seed and a digest, so a change here needs
+ * `npm run compare -- record-crm --again`.
  */
 import { createHash } from "node:crypto";
 import { type XmlElement, descendants, makeElement, serializeXml } from "@quorate/cib";
