@@ -1,5 +1,6 @@
 /** Transfers leadership before the process exits, and gives the local notifier time to finish. */
 import type { Engine, EngineInput } from "@quorate/policy-engine";
+import { settle } from "@quorate/runtime";
 import { sleep } from "@quorate/runtime/timer";
 
 export interface ResignParts {
@@ -22,13 +23,11 @@ export interface ResignLimits {
 }
 
 const LIMITS: ResignLimits = { handOverMs: 1_000, settleMs: 500 };
-const POLL_MS = 10;
 
 export async function resign({ engine, post, limits = LIMITS }: ResignParts): Promise<void> {
   const leads = (): boolean => engine.raftStatus.role === "leader";
   if (!leads()) return;
   post({ kind: "resign" });
-  const untilMs = performance.now() + limits.handOverMs;
-  while (leads() && performance.now() < untilMs) await sleep(POLL_MS);
+  await settle(leads, limits.handOverMs);
   if (!leads()) await sleep(limits.settleMs);
 }

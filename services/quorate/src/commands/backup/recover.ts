@@ -1,11 +1,10 @@
 /**
  * `quorate recover`: forms a new cluster from this node's data after a permanent loss of quorum.
  */
-import { setTimeout as sleep } from "node:timers/promises";
 import type { QuorateClient, RecoveryPlan } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, addChangeAction } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, addChangeAction, pollUntil } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
-import { QuorateError, isQuorateError } from "@quorate/core";
+import { QuorateError } from "@quorate/core";
 import type { TwoNodesStatus } from "@quorate/wire";
 import type { Command } from "commander";
 
@@ -16,8 +15,7 @@ interface Options {
 
 const RECOVER_COMMAND = "quorate recover --force-new-cluster";
 /** How long to wait for the policy-engine to restart and elect itself leader. */
-const WAIT_MS = 30_000;
-const POLL_MS = 250;
+const WAIT_SECONDS = 30;
 
 export function addRecoverCommand(program: Command, cli: Cli): void {
   const command = program
@@ -114,14 +112,6 @@ function doneText({ cluster, node, cutOff }: RecoveryPlan, isThere: boolean): st
 }
 
 async function isLeading(client: QuorateClient, node: string): Promise<boolean> {
-  const untilMs = performance.now() + WAIT_MS;
-  while (performance.now() < untilMs) {
-    try {
-      if ((await client.status()).dc === node) return true;
-    } catch (error) {
-      if (!isQuorateError(error)) throw error; // the policy-engine is restarting
-    }
-    await sleep(POLL_MS);
-  }
-  return false;
+  const poll = async (): Promise<true | null> => (await client.status()).dc === node || null;
+  return (await pollUntil(poll, { seconds: WAIT_SECONDS })) !== null;
 }

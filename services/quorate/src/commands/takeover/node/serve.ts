@@ -5,8 +5,7 @@
  */
 import { createServer } from "node:net";
 import { createInterface } from "node:readline";
-import { setTimeout as sleep } from "node:timers/promises";
-import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/cli";
+import { type CliEnvironment, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
 import { reasonOf } from "@quorate/core";
 import { type NodeReply, type NodeRequest, REPLY_MARK, SILENCE_MS } from "../node-protocol.ts";
 import { nodeCalls } from "./node-calls.ts";
@@ -15,7 +14,6 @@ import { nodeCalls } from "./node-calls.ts";
 const LOCK = "\0quorate-takeover";
 /** Long enough for the lock of a caller whose machine has crashed. */
 const LOCK_WAIT_MS = SILENCE_MS + 15_000;
-const LOCK_PAUSE_MS = 200;
 
 export async function serve(environment: CliEnvironment): Promise<number> {
   if (process.getuid?.() !== 0) throw new CommandFailure(EXIT.usage, "this needs root");
@@ -51,15 +49,12 @@ async function perform(
 }
 
 async function takeLock(): Promise<void> {
-  const endMs = performance.now() + LOCK_WAIT_MS;
-  while (performance.now() < endMs) {
-    const isTaken = await new Promise<boolean>((resolve) => {
+  const listen = (): Promise<true | null> =>
+    new Promise((resolve) => {
       const server = createServer((socket) => socket.destroy()).unref();
-      server.on("error", () => resolve(false)).listen(LOCK, () => resolve(true));
+      server.on("error", () => resolve(null)).listen(LOCK, () => resolve(true));
     });
-    if (isTaken) return;
-    await sleep(LOCK_PAUSE_MS);
-  }
+  if (await pollUntil(listen, { seconds: LOCK_WAIT_MS / 1_000 })) return;
   const message = "another `quorate takeover` is running, or is still finishing a step here";
   throw new CommandFailure(EXIT.exists, message);
 }
