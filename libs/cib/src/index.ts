@@ -156,6 +156,7 @@ export {
   isNumber,
   isTrue,
   parseBoolean,
+  parseFractionalTimeMs,
   parseIntervalMs,
   parseScore,
   parseTimeMs,

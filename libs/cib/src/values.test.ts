@@ -6,6 +6,7 @@ import {
   addScores,
   isTrue,
   parseBoolean,
+  parseFractionalTimeMs,
   parseIntervalMs,
   parseScore,
   parseTimeMs,
@@ -198,3 +199,19 @@ test.each<[string | null, number]>([
 test("an unparsable time is null, so that options can fall back to their own default", () => {
   expect([parseTimeMs("5s"), parseTimeMs("soon"), parseTimeMs(null)]).toEqual([5000, null, null]);
 });
+
+test.each([
+  { text: "60", want: 60_000 },
+  { text: "0.5", want: 500 },
+  { text: "1.5s", want: 1_500 },
+  { text: "500ms", want: 500 },
+  { text: "1500us", want: 2 },
+  { text: "2min", want: 120_000 },
+  { text: "10seconds", want: 10_000 },
+  { text: " 1 h\n", want: 3_600_000 },
+  { text: "", want: null },
+  { text: "5 days", want: null },
+  { text: "-1s", want: null },
+])("a time with its fraction: $text", ({ text, want }) =>
+  expect(parseFractionalTimeMs(text)).toBe(want),
+);

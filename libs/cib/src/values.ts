@@ -99,6 +99,16 @@ export function parseTimeMs(text: string | null): number | null {
 }
 
 /**
+ * Like `parseTimeMs`, but keeps the fraction of `1.5s`, rounded to milliseconds. For the parameters
+ * of fence devices, where a delay of `0.5` must not become no delay.
+ */
+export function parseFractionalTimeMs(text: string): number | null {
+  const time = splitTime(text.trim());
+  if (time === null) return null;
+  return Math.round(Number(time.whole + time.fraction) * (Number(time.unitUs) / 1000));
+}
+
+/**
  * Parses an operation timeout to milliseconds. As in Pacemaker 3, the maximum is 24.8 days, which
  * agents can hold. Returns 20 s if the text is unparsable.
  */
@@ -151,11 +161,18 @@ function readDigits(digits: string): bigint {
 
 /** Parses a time to milliseconds, saturating at the 64-bit maximum. */
 function readTime(text: string | null): bigint | null {
-  const found = /^[ \t]*(\d+)[\d.]*[ \t]*(.*)$/s.exec(text ?? "");
-  const factor = unitFactor((found?.[2] ?? "").toLowerCase());
-  if (found?.[1] === undefined || factor === null) return null;
-  const ms = (readDigits(found[1]) * factor) / 1000n;
+  const time = splitTime(text ?? "");
+  if (time === null) return null;
+  const ms = (readDigits(time.whole) * time.unitUs) / 1000n;
   return ms > INT64_MAX ? INT64_MAX : ms;
+}
+
+/** Splits `1.5s` into `1`, `.5` and its unit in microseconds. Returns null if it is no time. */
+function splitTime(text: string): { whole: string; fraction: string; unitUs: bigint } | null {
+  const [, whole, fraction = "", unit = ""] =
+    /^[ \t]*(\d+)(\.\d*)?[\d.]*[ \t]*(.*)$/s.exec(text) ?? [];
+  const unitUs = unitFactor(unit.toLowerCase());
+  return whole === undefined || unitUs === null ? null : { whole, fraction, unitUs };
 }
 
 /**

@@ -2,9 +2,9 @@ import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type XmlElement, parseXml } from "@rgrove/parse-xml";
+import { parseTimeMs } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
 import { operationDigest } from "./digest.ts";
-import { timeToMs } from "./meta-data.ts";
 
 /** Pacemaker's regression inputs, whose status sections hold digests written by real clusters. */
 const CASES = join(import.meta.dirname, "../../../../shared/conformance/xml.tar.xz");
@@ -49,10 +49,10 @@ function recorded(root: XmlElement): Recorded[] {
       const op = named(primitive, "op").find(
         (entry) =>
           entry.attributes["name"] === operation &&
-          timeToMs(entry.attributes["interval"] ?? "0") === Number(interval),
+          parseTimeMs(entry.attributes["interval"] ?? "0") === Number(interval),
       );
       const recurringTimeoutMs =
-        interval === "0" ? null : timeToMs(op?.attributes["timeout"] ?? "");
+        interval === "0" ? null : parseTimeMs(op?.attributes["timeout"] ?? "");
       // the timeout comes from a default
       if (interval !== "0" && recurringTimeoutMs === null) return [];
       const extra = Object.fromEntries(

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { parseMetaData, timeToMs } from "./meta-data.ts";
+import { parseMetaData } from "./meta-data.ts";
 
 const agent = `
 <?xml version="1.0"?>
@@ -166,4 +166,9 @@ test.each([
   ["", null],
   ["-1", null],
   ["5parsecs", null],
-])("time %j is %s ms", (text, ms) => expect(timeToMs(text)).toBe(ms));
+])("the timeout %j is %s ms", (text, ms) => {
+  const result = parseMetaData(
+    `<resource-agent name="a"><actions><action name="start" timeout="${text}"/></actions></resource-agent>`,
+  );
+  expect(result.ok && result.value.actions[0]?.timeoutMs).toBe(ms);
+});

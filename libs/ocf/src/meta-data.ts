@@ -4,6 +4,7 @@
  */
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import { XmlElement, XmlError, parseXml } from "@rgrove/parse-xml";
+import { parseTimeMs } from "@quorate/cib";
 
 export interface AgentMetaData {
   readonly name: string;
@@ -97,30 +98,6 @@ export function privateParameterNames(xml: string): ReadonlySet<string> | null {
   return new Set(secret.flatMap(({ name, obsoletes }) => [name, obsoletes ?? name]));
 }
 
-/**
- * Parses a number with an optional unit (ms, msec, us, usec, s, sec, m, min, h, hr; default
- * seconds) to milliseconds. Returns null if the text is invalid.
- */
-export function timeToMs(text: string): number | null {
-  const match = /^\s*(\d+)\s*([a-z]*)\s*$/i.exec(text);
-  const factor = match === null ? undefined : UNIT_MS[match[2]!.toLowerCase()];
-  return factor === undefined ? null : Math.floor(Number(match![1]) * factor);
-}
-
-const UNIT_MS: Readonly<Record<string, number>> = {
-  "": 1_000,
-  s: 1_000,
-  sec: 1_000,
-  ms: 1,
-  msec: 1,
-  us: 0.001,
-  usec: 0.001,
-  m: 60_000,
-  min: 60_000,
-  h: 3_600_000,
-  hr: 3_600_000,
-};
-
 function readParameter(element: XmlElement): AgentParameter {
   const { attributes } = element;
   const list = childElements(element).find((child) => child.name === "content");
@@ -148,7 +125,7 @@ function readParameter(element: XmlElement): AgentParameter {
 }
 
 function readAction({ attributes }: XmlElement): AgentAction {
-  const time = (name: string): number | null => timeToMs(attributes[name] ?? "");
+  const time = (name: string): number | null => parseTimeMs(attributes[name] ?? "");
   return {
     name: attributes["name"]!,
     timeoutMs: time("timeout"),

@@ -4,7 +4,7 @@
  * Pacemaker Explained, "Special Meta-Attributes for Fencing Resources".
  */
 import type { NodeName } from "@quorate/core";
-import { parseDurationMs } from "./duration.ts";
+import { parseFractionalTimeMs } from "@quorate/cib";
 import { type HostArgument, readHostArgument } from "./host-argument.ts";
 import { type Plug, parseHostList, parseHostMap } from "./host-map.ts";
 import { describeDevice, isSwitch } from "./device-description.ts";
@@ -63,7 +63,7 @@ export function readActionOptions(device: FenceDevice, action: FenceAction): Act
     : defaultTries(device, action);
   return {
     name: read("action") === "" ? action : read("action"),
-    timeoutMs: parseDurationMs(read("timeout")),
+    timeoutMs: parseFractionalTimeMs(read("timeout")),
     tries: Math.min(Math.max(tries, 1), TRIES_MAX),
   };
 }
@@ -91,10 +91,10 @@ function commonAction({ parameters }: FenceDevice, action: FenceAction): string 
 export function fencingDelayMs(device: FenceDevice, target: NodeName, chance: number): number {
   const baseText = device.parameters["pcmk_delay_base"] ?? "";
   const base =
-    parseDurationMs(
+    parseFractionalTimeMs(
       baseText.includes(":") ? (parseHostMap(baseText).get(target) ?? "0") : baseText,
     ) ?? 0;
-  const most = parseDurationMs(device.parameters["pcmk_delay_max"] ?? "") ?? 0;
+  const most = parseFractionalTimeMs(device.parameters["pcmk_delay_max"] ?? "") ?? 0;
   return base + Math.floor(chance * Math.max(0, most - base));
 }
 

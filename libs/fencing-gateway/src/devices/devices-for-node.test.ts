@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { fencingDelayMs, readActionOptions, readDeviceOptions } from "./device-options.ts";
-import { parseDurationMs } from "./duration.ts";
 import { agentArguments } from "./host-argument.ts";
 import { parseHostList, parseHostMap } from "./host-map.ts";
 import { plugFor } from "./devices-for-node.ts";
@@ -29,17 +28,6 @@ test.each([
   { text: "node1,node2 node3;node4\nnode1", want: ["node1", "node2", "node3", "node4"] },
   { text: " , ", want: [] },
 ])("host list: $text", ({ text, want }) => expect(parseHostList(text)).toEqual(want));
-
-test.each([
-  { text: "60", want: 60_000 },
-  { text: "1.5s", want: 1_500 },
-  { text: "500ms", want: 500 },
-  { text: "2min", want: 120_000 },
-  { text: " 1 h ", want: 3_600_000 },
-  { text: "", want: null },
-  { text: "5 days", want: null },
-  { text: "-1s", want: null },
-])("duration: $text", ({ text, want }) => expect(parseDurationMs(text)).toBe(want));
 
 test.each([
   {

@@ -3,14 +3,13 @@
  * the target's boot count: a node that has merely lost its storage could fence back. Source:
  * docs/adr/0029-two-nodes.md, rule 4.
  */
-import { type Cib, clusterValue } from "@quorate/cib";
+import { type Cib, clusterValue, parseFractionalTimeMs } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import { requestTimes } from "../gateway/device-action-timeouts.ts";
 import type { FenceDevice } from "../types.ts";
 import { fenceDevices } from "./configured-devices.ts";
 import { isSwitch, provesBootEnded } from "./device-description.ts";
 import { fencingDelayMs } from "./device-options.ts";
-import { parseDurationMs } from "./duration.ts";
 import { type FenceLevel, fencePlan, switchingLevels } from "./fence-plan.ts";
 
 /** Returns the levels to try, in order; empty if no level can end the boot of a running target. */
@@ -37,7 +36,7 @@ export function hasRaceDelays(cib: Cib, nodes: readonly [NodeName, NodeName]): b
 export function raceDelayRangeMs(cib: Cib, target: NodeName): readonly number[] {
   const device = switchingLevels(peerFencingPlan(cib, target))[0]?.[0]?.[0];
   if (device === undefined) return [];
-  const ownMs = parseDurationMs(device.parameters["delay"] ?? "") ?? 0;
+  const ownMs = parseFractionalTimeMs(device.parameters["delay"] ?? "") ?? 0;
   return [0, 1].map((chance) => ownMs + fencingDelayMs(device, target, chance));
 }
 

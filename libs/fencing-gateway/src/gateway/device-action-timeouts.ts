@@ -5,9 +5,9 @@
  * use these times. Source: Pacemaker Explained, "Special Meta-Attributes for Fencing Resources".
  */
 import type { NodeName } from "@quorate/core";
+import { parseFractionalTimeMs } from "@quorate/cib";
 import { QUERY_SHARE, QUERY_TIMEOUT_MS, VERIFY_WINDOW_MS } from "./fence-timing-constants.ts";
 import { fencingDelayMs, readActionOptions, readDeviceOptions } from "../devices/device-options.ts";
-import { parseDurationMs } from "../devices/duration.ts";
 import { deviceCommand, wantedPower } from "./power-command.ts";
 import { hasDynamicHosts } from "../devices/devices-for-node.ts";
 import type { FenceAction, FenceDevice, FenceRequest } from "../types.ts";
@@ -125,7 +125,7 @@ function ownTimes({ parameters }: FenceDevice): {
   readonly innerMs: number;
 } {
   const written = OWN_WAITS.flatMap((name) => {
-    const ms = parseDurationMs(parameters[name] ?? "");
+    const ms = parseFractionalTimeMs(parameters[name] ?? "");
     return ms === null || ms === 0 ? [] : [{ name, ms }];
   });
   const name = written.map((one) => one.name).join(" and ");

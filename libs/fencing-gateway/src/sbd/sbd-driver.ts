@@ -3,9 +3,14 @@
  * held a message for the target's boot for long enough. It does not yet mean that the target is
  * off: the fencer also waits for the target's lease. Source: docs/adr/0030-sbd.md.
  */
-import { SBD_DEVICES_MAX, leastWaitMs, sbdWritesNeeded, waitAfterMessageMs } from "@quorate/cib";
+import {
+  SBD_DEVICES_MAX,
+  leastWaitMs,
+  sbdWritesNeeded,
+  waitAfterMessageMs,
+  parseFractionalTimeMs,
+} from "@quorate/cib";
 import { type BootId, type MonotonicMs, type NodeName, err, ok } from "@quorate/core";
-import { parseDurationMs } from "../devices/duration.ts";
 import { type SbdNotice, readSbdTarget, sbdPaths } from "../devices/sbd-device.ts";
 import type { DeviceResult, DeviceRun } from "../gateway/device-adapter-interface.ts";
 import { isSlotOf, knowsBoot } from "./disk-format.ts";
@@ -102,7 +107,7 @@ function* perform(run: DeviceRun, sender: SbdSender): Procedure<DeviceResult> {
   const { notice, fenceTimeoutMs = Infinity } = readSbdTarget(device);
   if (!notice.ok) return failed(notice.error);
   const target = { node, notice: notice.value };
-  const delayMs = parseDurationMs(device.parameters["delay"] ?? "") ?? 0;
+  const delayMs = parseFractionalTimeMs(device.parameters["delay"] ?? "") ?? 0;
   if (action !== "status" && delayMs > 0) yield* pause(delayMs);
   const contents = yield* all(paths.map(readContent));
   const ownFencing = ownFencingText(valuesOf(contents), sender);

@@ -5,8 +5,8 @@
  * each packet.
  */
 import { type Result, err, ok } from "@quorate/core";
-import { parseDurationMs } from "@quorate/fencing-gateway";
 import { md5Refusal } from "@quorate/runtime";
+import { parseFractionalTimeMs } from "@quorate/cib";
 
 const AUTH_PROTOCOLS = ["md5", "sha", "sha224", "sha256", "sha384", "sha512"] as const;
 const PRIV_PROTOCOLS = ["aes", "aes256b", "aes256r"] as const;
@@ -54,7 +54,7 @@ export function readSnmpTarget(parameters: Parameters): Result<SnmpTarget, strin
   const packetTimeoutMs =
     parameters["snmp_timeout"] === undefined
       ? PACKET_TIMEOUT_MS
-      : parseDurationMs(parameters["snmp_timeout"]);
+      : parseFractionalTimeMs(parameters["snmp_timeout"]);
   if (packetTimeoutMs === null || packetTimeoutMs < 1)
     problems.push("snmp_timeout is not a valid duration");
   const credentials = readCredentials(parameters, problems);

@@ -5,9 +5,9 @@ import {
   type DeviceRun,
   agentArguments,
   describeDevice,
-  parseDurationMs,
   readDeviceOptions,
 } from "@quorate/fencing-gateway";
+import { parseFractionalTimeMs } from "@quorate/cib";
 
 /** How the BMC's certificate is checked. */
 export type Trust =
@@ -69,7 +69,7 @@ export function readRedfishParameters(run: DeviceRun): Result<RedfishParameters,
     return invalid(`${name} must be a path, such as ${example}`);
   };
   const pauseMs = (name: string): number | null => {
-    const value = parseDurationMs(read(name) ?? "0");
+    const value = parseFractionalTimeMs(read(name) ?? "0");
     if (value !== null && value <= PAUSE_MS_MAX) return value;
     return invalid(`${name} must be a number of seconds, up to ${PAUSE_MS_MAX / 1_000}`);
   };
