@@ -146,7 +146,7 @@ function released(name: string, version: string): readonly string[] {
     .filter((line) => line !== "" && !line.startsWith("#"));
 }
 
-describe.each(["0.4.0", "0.5.0"])("release %s", (version) => {
+describe.each(["0.8.0"])("release %s", (version) => {
   const lines = released("commands", version).map(
     (line) => line.split(/ \| ?/) as [string, string],
   );
