@@ -1,4 +1,7 @@
-/** Makes the probes due that follow maintenance. Source: docs/adr/0044-unverified-states.md. */
+/**
+ * Makes the probes due that follow maintenance, a failed migration, or the crash of a guest.
+ * Source: docs/adr/0044-unverified-states.md.
+ */
 import {
   type Cib,
   RECHECK_ATTRIBUTE,
