@@ -10,10 +10,7 @@ sync_record=
 # --latest needs quorum, and first waits until this node has every committed change, attributes too.
 sync_read() {
   sync_record=$("$sync_tools/crm_attribute" --type crm_config --name "${sync_id}_SYNC_STATE" \
-    --query --quiet --default "" "$@") && return
-  # During an upgrade, the running executor may not know the flag yet
-  [ $? = 64 ] && [ $# = 1 ] && quorate cib query --latest --section crm_config >/dev/null &&
-    sync_read
+    --query --quiet --default "" "$@")
 }
 
 # sync_field KEY prints a value of sync_record, or nothing.

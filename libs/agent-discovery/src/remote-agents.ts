@@ -37,7 +37,7 @@ const cache = new WeakMap<AgentEnvironment, Promise<RemoteAgents | null>>();
 
 /**
  * Resolves with null if the command talks to this machine. Also null if the node does not answer,
- * because commands on files must work without a cluster, and older nodes cannot list their agents.
+ * because commands on files must work without a cluster.
  */
 export function remoteAgentsOf(environment: AgentEnvironment): Promise<RemoteAgents | null> {
   const found = cache.get(environment) ?? connect(environment).catch(() => null);

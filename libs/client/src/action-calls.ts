@@ -1,5 +1,5 @@
 /** Changes of the cluster, with or without a preview. action_service.proto describes each field. */
-import { QuorateError, type NodeName, type ResourceId, stopWaitSeconds } from "@quorate/core";
+import { type NodeName, type ResourceId, stopWaitSeconds } from "@quorate/core";
 import { unaryCall } from "@quorate/runtime/rpc";
 import {
   type ActionProto,
@@ -132,17 +132,12 @@ export function actionCalls(client: ActionServiceClient, limits: CallLimits): Ac
       };
       const request = { ...rest, ...versions, prune, allowRestart, dryRun, waitSeconds };
       const totalMs = limitMs + (prune && !dryRun ? 1_000 * waitSeconds : 0);
-      const { base, version, exact, ...result } = await unaryCall(
-        client,
-        "applyConfiguration",
-        request,
-        totalMs,
-      );
-      if (rest.exact === true && exact !== true)
-        throw new QuorateError(
-          "QUORATE_UNSAFE",
-          "this node has ignored `exact`, which needs 0.8.0",
-        );
+      const {
+        base,
+        version,
+        exact: _,
+        ...result
+      } = await unaryCall(client, "applyConfiguration", request, totalMs);
       return {
         ...result,
         base: cibVersionFromProto(base),

@@ -12,7 +12,7 @@ import {
   type ServiceDefinition,
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
-import { type QuorateError, isQuorateError } from "@quorate/core";
+import { FEATURE_LEVEL, type QuorateError, isQuorateError } from "@quorate/core";
 import {
   CibServiceService,
   EventServiceService,
@@ -76,7 +76,7 @@ const policy: PolicyServiceServer = {
     answer(null, { outcome: 99 as never, detail: "d" });
   },
   changeNode: (_, answer) => answer(null, {}),
-  finishUpgrade: (_, answer) => answer(null, { featureLevel: 2 }),
+  finishUpgrade: (_, answer) => answer(null, { featureLevel: FEATURE_LEVEL }),
   confirmFence: (_, answer) => {
     const metadata = new Metadata();
     metadata.set("quorate-code", "QUORATE_UNSAFE");
@@ -166,9 +166,6 @@ afterEach(() => {
 });
 
 describe("calls", () => {
-  test("a policy-engine before 0.3.0 has no documents", async () => {
-    expect(await client.getDocument("network")).toBeNull();
-  });
   test("status is returned unchanged", async () =>
     expect(await client.status()).toStrictEqual(clusterStatus));
 

@@ -118,10 +118,7 @@ export interface FenceRequest {
   readonly unlessFenced?: boolean;
 }
 
-/**
- * The result of a fence request. `action` is the fence action that was performed; a server of
- * version 0.1.0 omits it.
- */
+/** The result of a fence request. `action` is the fence action that was performed, if any. */
 export interface FenceAnswer {
   readonly outcome: FenceOutcome;
   readonly detail: string;
@@ -200,7 +197,7 @@ export interface QuorateClient
    */
   fenceNode(request: FenceRequest): Promise<FenceAnswer>;
   confirmFence(request: { node: NodeName; by: string }): Promise<void>;
-  /** Confirms that a resource is stopped on a node, so that it may start elsewhere. Since 0.7.0. */
+  /** Confirms that a resource is stopped on a node, so that it may start elsewhere. */
   confirmStopped(request: { resource: string; node: NodeName; by: string }): Promise<void>;
   /**
    * Adds, removes or replaces a cluster member, and resolves when the change is committed. A new
@@ -234,7 +231,7 @@ export interface QuorateClient
   rotateKeys(request: { begin: boolean; by: string }): Promise<readonly KeyProgress[]>;
   /** Runs the preflight checks on all nodes, which takes up to a minute. */
   preflight(): Promise<PreflightReport>;
-  /** Asks the nodes which of these block devices they lack. Since version 0.8.0. */
+  /** Asks the nodes which of these block devices they lack. */
   findDevices(names: readonly string[]): Promise<readonly DeviceReport[]>;
   /**
    * Tests fencing by reading every node's power status through all fence devices, or only through
@@ -246,8 +243,8 @@ export interface QuorateClient
   /** Clears a resource's failures on `node`, or on all nodes if `node` is absent. */
   cleanup(request: { resource: ResourceId; node?: NodeName; by: string }): Promise<void>;
   /**
-   * Sets a node attribute. A null `value` removes the attribute. From feature level 8, fails with
-   * QUORATE_CIB_STALE if `expectedScore` is given and the current value is another score.
+   * Sets a node attribute. A null `value` removes the attribute. Fails with QUORATE_CIB_STALE if
+   * `expectedScore` is given and the current value is another score.
    */
   setAttribute(request: {
     node: NodeName;

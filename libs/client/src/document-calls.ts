@@ -1,5 +1,4 @@
 /** Reads and writes the named text documents that the cluster replicates beside the CIB. */
-import { isUnknownCall } from "@quorate/core";
 import { unaryCall } from "@quorate/runtime/rpc";
 import type { DocumentServiceClient } from "@quorate/wire";
 import type { CallLimits } from "./call-limits.ts";
@@ -29,13 +28,8 @@ export interface DocumentChange {
 export function documentCalls(client: DocumentServiceClient, limits: CallLimits): DocumentCalls {
   return {
     async getDocument(name) {
-      try {
-        const { version, text } = await unaryCall(client, "getDocument", { name }, limits.read);
-        return version === 0 ? null : { version, text };
-      } catch (error) {
-        if (isUnknownCall(error)) return null; // nodes before 0.3.0 have no documents
-        throw error;
-      }
+      const { version, text } = await unaryCall(client, "getDocument", { name }, limits.read);
+      return version === 0 ? null : { version, text };
     },
     async putDocument(request) {
       return (await unaryCall(client, "putDocument", request, limits.change)).version;

@@ -1,12 +1,12 @@
-import { EXPECTED_PAUSE_LEVEL, parseExpectedPause } from "@quorate/core";
+import { parseExpectedPause } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { expectPause } from "./expect-pause.ts";
 
 /** Calls `expectPause` twice, and returns the node attribute values that the calls set. */
-async function announceTwice(featureLevel: number): Promise<readonly (string | null)[]> {
+async function announceTwice(): Promise<readonly (string | null)[]> {
   const values: (string | null)[] = [];
-  const status = { featureLevel, nodes: [{ name: "n1", online: true }] };
+  const status = { nodes: [{ name: "n1", online: true }] };
   const client: Parameters<typeof expectPause>[0] = {
     status: async () => status as object as ClusterStatus,
     setAttribute: async ({ value }) => void values.push(value),
@@ -17,11 +17,7 @@ async function announceTwice(featureLevel: number): Promise<readonly (string | n
 }
 
 test("a repeated announcement has a new value, so that its time starts again", async () => {
-  const values = await announceTwice(EXPECTED_PAUSE_LEVEL);
+  const values = await announceTwice();
   expect(values.map(parseExpectedPause)).toEqual([90_000, 90_000]);
   expect(values[0]).not.toBe(values[1]);
-});
-
-test("an announcement that an older DC would ignore is refused", async () => {
-  await expect(announceTwice(EXPECTED_PAUSE_LEVEL - 1)).rejects.toThrow("quorate upgrade finish");
 });

@@ -6,7 +6,6 @@
 import { randomUUID } from "node:crypto";
 import {
   EXPECTED_PAUSE_ATTRIBUTE,
-  EXPECTED_PAUSE_LEVEL,
   EXPECTED_PAUSE_MS_MAX,
   type NodeName,
   QuorateError,
@@ -30,16 +29,7 @@ export async function expectPause(
     const message = `an expected pause must be ${limit}, got ${durationMs / 1_000}s`;
     throw new QuorateError("QUORATE_USAGE", message);
   }
-  const status = await client.status();
-  const { online, state } = findNode(status, node);
-  // Check the cluster's feature level and not just the DC's version, because the pause itself can
-  // cause an election.
-  if (status.featureLevel < EXPECTED_PAUSE_LEVEL) {
-    const message =
-      `the pause is not announced: a DC older than 0.4.0 would ignore it and fence ${node}. ` +
-      "Upgrade all nodes, then run `quorate upgrade finish`";
-    throw new QuorateError("QUORATE_USAGE", message);
-  }
+  const { online, state } = findNode(await client.status(), node);
   if (!online) {
     const message = `only a member of the cluster can announce a pause, and ${node} is ${state}`;
     throw new QuorateError("QUORATE_USAGE", message);

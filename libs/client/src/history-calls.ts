@@ -34,7 +34,7 @@ export interface CibHistory {
   readonly revisions: readonly Revision[];
   /** True if `limit` left out older revisions. */
   readonly hasMore: boolean;
-  /** False until `quorate upgrade finish` has raised the cluster to feature level 5. */
+  /** Always true. Programs read it in the JSON of `quorate cib history`. */
   readonly isRecording: boolean;
 }
 

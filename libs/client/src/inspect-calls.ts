@@ -1,5 +1,5 @@
 /** Questions about the cluster. No call changes anything, and all work without quorum. */
-import { type NodeName, QuorateError, type ResourceId } from "@quorate/core";
+import type { NodeName, ResourceId } from "@quorate/core";
 import type { AgentMetaData } from "@quorate/ocf";
 import { unaryCall } from "@quorate/runtime/rpc";
 import {
@@ -75,13 +75,7 @@ export function inspectCalls(client: InspectServiceClient, limits: CallLimits): 
   // The casts only narrow `undefined` away: the decoder sets every absent field to null
   return {
     async readiness({ quick = false, lose = [], timeoutMs = analysisMs } = {}) {
-      const answer = await unaryCall(client, "readiness", { quick, lose }, timeoutMs);
-      if (lose.length === 0 || answer.asked) return readinessFromProto(answer);
-      throw new QuorateError(
-        "QUORATE_USAGE",
-        "this node's release can simulate only the loss of single nodes. " +
-          "Upgrade it, or ask a node that is upgraded",
-      );
+      return readinessFromProto(await unaryCall(client, "readiness", { quick, lose }, timeoutMs));
     },
     budget: async ({ withJson = false } = {}) =>
       (await unaryCall(client, "budget", { withJson }, analysisMs)) as Budget,

@@ -15,14 +15,10 @@ export interface BusSubjects {
   raft(node: NodeName): string;
   /**
    * Carries cluster keys to the node's policy-engine. The subject is nested under the `raft`
-   * prefix, because a nats-server configured by a release before 0.3.0 would not permit a new
-   * prefix.
+   * prefix, because a site's own NATS configuration may permit no other prefix.
    */
   keys(node: NodeName): string;
-  /**
-   * Carries requests to run preflight checks on the node. The subject is nested under the `raft`
-   * prefix, because older NATS configurations would not permit a new prefix.
-   */
+  /** Carries requests to run preflight checks on the node. Nested like `keys`. */
   preflight(node: NodeName): string;
   /** Carries requests for information that only the node has. Nested like `preflight`. */
   query(node: NodeName): string;
@@ -34,8 +30,8 @@ export interface BusSubjects {
   fencing(node: NodeName): string;
   /**
    * Carries lists of the clients connected to the node's floating IP addresses. The subject is
-   * nested under the `executor` prefix, because older NATS configurations would not permit a new
-   * prefix. The name is one token, so that `ANY_NAME` matches it.
+   * nested under the `executor` prefix, for the same reason as `keys`. The name is one token, so
+   * that `ANY_NAME` matches it.
    */
   clients(node: NodeName): string;
   /** Events of this type, for example `node.lost`. */

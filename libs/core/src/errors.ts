@@ -64,11 +64,3 @@ export function isQuorateError(error: unknown): error is QuorateError {
 export function reasonOf(error: unknown): string {
   return error instanceof Error ? error.message || error.name : String(error);
 }
-
-const GRPC_UNIMPLEMENTED = 12;
-
-/** True if a call failed because the server's version does not have it. */
-export function isUnknownCall(error: unknown): boolean {
-  const { cause } = error as Error;
-  return cause instanceof Error && "code" in cause && cause.code === GRPC_UNIMPLEMENTED;
-}

@@ -269,8 +269,8 @@ export const EVENT_CATALOGUE = {
       "The feature level was raised. Nodes can no longer be downgraded to a version that lacks it.",
     facts: { level: "the new level" },
     example: {
-      message: "The cluster is now at feature level 4 (root). Nodes can no longer be downgraded",
-      data: { level: "4" },
+      message: "The cluster is now at feature level 10 (root). Nodes can no longer be downgraded",
+      data: { level: "10" },
     },
   },
   "quorum.replica-differed": {
@@ -1040,7 +1040,7 @@ export const EVENT_CATALOGUE = {
 export type EventType = keyof typeof EVENT_CATALOGUE;
 
 type FactName<T extends EventType> = keyof (typeof EVENT_CATALOGUE)[T]["facts"];
-/** Events have these facts only from a certain feature level on. */
+/** A stored event may lack these facts. */
 type OptionalFact = "changes" | "oldValue" | "isolated" | "member" | "kernelLog" | "silentMs";
 
 /** The `data` of an event type: the fields that the catalogue lists for it under `facts`. */

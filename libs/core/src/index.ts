@@ -109,7 +109,7 @@ export {
   UNVERIFIED_LEVEL,
   VIEW_VOTES_LEVEL,
 } from "./feature-level.ts";
-export { QUORATE_ERRORS, QuorateError, isQuorateError, isUnknownCall, reasonOf } from "./errors.ts";
+export { QUORATE_ERRORS, QuorateError, isQuorateError, reasonOf } from "./errors.ts";
 export type { QuorateErrorCode } from "./errors.ts";
 export { EVENT_CATALOGUE, eventKinds } from "./event-catalogue.ts";
 export type { EventFacts, EventKind, EventType } from "./event-catalogue.ts";

@@ -36,7 +36,7 @@ export interface Entry {
   readonly hasOwnEvents?: true;
   readonly isSeenByPeers?: true;
   /**
-   * Where release 0.5.0 showed it, and Pacemaker's tools still do. Default: both as a problem and
+   * Where Pacemaker's tools and the lists of the status show it. Default: both as a problem and
    * as a warning. A new entry has `none`.
    */
   readonly legacy?: "problem" | "warning" | "note" | "none";

@@ -17,13 +17,7 @@ export {
 } from "./condition.ts";
 export type { Condition, Finding, Recorded, Severity } from "./condition.ts";
 export { CATALOGUE, entryName, entryOf, finding, findingNamed } from "./finding.ts";
-export {
-  conditionsOf,
-  fromOlderProblem,
-  olderSbdStatus,
-  reasonKindOf,
-  silentMsOf,
-} from "./older-nodes.ts";
+export { fromOlderProblem, reasonKindOf, silentMsOf } from "./migration/stored-messages.ts";
 export {
   blocksWork,
   distinct,
@@ -67,7 +61,6 @@ export {
   LAG_UNITS,
   blockedCommitFindings,
   judgeCopies,
-  lacksReplicationCheck,
   replicationFindings,
   worstFirst,
 } from "./replication/judge-copies.ts";

@@ -76,7 +76,7 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
     peers,
     space: { path: paths.data, freeBytes: freeDiskBytes(paths.data) },
     pacemaker: await inspectPacemaker(),
-    alertAgents: await alertAgentFacts(needs.alertAgents ?? []),
+    alertAgents: await alertAgentFacts(needs.alertAgents),
     problems: inspector.problems,
   };
 }

@@ -1,6 +1,6 @@
 /**
  * Adds the fact `remedy` to the events that need an administrator, unless they carry their own. It
- * is added on delivery, so that events from older versions get it too.
+ * is added on delivery, so that events that are already stored get it too.
  */
 import type { ClusterEvent } from "@quorate/core";
 import { adviceFor } from "./troubleshooting-advice.ts";

@@ -1,7 +1,7 @@
 /**
  * Provides the advice for an error or critical event: what to do next, with a command to type.
  * The advice is added here rather than to the event's message, so that custom events and
- * events raised by older versions get advice too.
+ * events that are already stored get advice too.
  */
 import type { ClusterEvent, EventType } from "@quorate/core";
 

@@ -43,8 +43,6 @@ export interface Performed extends Prepared {
   readonly version: CibVersion | null;
   /** In a dry run, the operations that would stop resources before they are deleted. */
   readonly stops?: readonly CibOperation[];
-  /** In a dry run, true if the cluster would order the stops of deleted resources. */
-  readonly ordersDeletions?: boolean;
   /** In a dry run, true for `delete --no-stop`. */
   readonly sparesUsers?: boolean;
 }

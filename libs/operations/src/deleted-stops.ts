@@ -1,5 +1,5 @@
 /**
- * From feature level 8 the cluster stops deleted resources in order, so a deletion is one write.
+ * The cluster stops deleted resources in order, so a deletion is one write.
  * These functions judge the stops before that write and after it. Pure.
  */
 import { type XmlElement, compareVersions } from "@quorate/cib";

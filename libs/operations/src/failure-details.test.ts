@@ -11,8 +11,8 @@ test.each([
   { want: "beyond-node", error: unknown.ok ? null : unknown.error },
   { want: "invalid", error: new ChangeRefused([], false).toRemote() },
   { want: "forcible", error: new ChangeRefused([], true).toRemote() },
-])("$want is known by its details, and between releases by its words", ({ want, error }) => {
+])("$want is known by its details", ({ want, error }) => {
   const { code, message, details } = error!;
   expect(changeFailureOf(new QuorateError(code, "any wording", { details }))).toBe(want);
-  expect(changeFailureOf(new QuorateError(code, message))).toBe(want);
+  expect(changeFailureOf(new QuorateError(code, message))).toBeNull();
 });

@@ -16,14 +16,6 @@ export function failedAs(change: ChangeFailure): { readonly details: { change: C
   return { details: { change } };
 }
 
-export function changeFailureOf({ details, message }: QuorateError): ChangeFailure | null {
-  return FAILURES.find((one) => one === details["change"]) ?? ofOlderNode(message);
-}
-
-/** Nodes before 0.6.0 send only these words. Commands before 0.6.0 need them from newer nodes. */
-function ofOlderNode(message: string): ChangeFailure | null {
-  if (message.startsWith("this node does not plan")) return "beyond-node";
-  if (message.endsWith("\nthe change is not valid")) return "invalid";
-  if (message.endsWith("or use --force to apply the change anyway")) return "forcible";
-  return /^(?:nothing was deleted|maintenance is set)/.test(message) ? "failed-wait" : null;
+export function changeFailureOf({ details }: QuorateError): ChangeFailure | null {
+  return FAILURES.find((one) => one === details["change"]) ?? null;
 }

@@ -7,8 +7,6 @@ import type { Facts } from "./planning.ts";
 export interface LiveCluster {
   /** Returns null while no DC answers, or the DC is still deciding. */
   work(this: void): Promise<DcWork | null>;
-  /** True if the cluster stops deleted resources under their last definition. */
-  ordersDeletions(): Promise<boolean>;
   /** Fails if the user may not make the change. */
   authorize(change: Pick<Plan, "changes" | "transient">): Promise<void>;
   /** A monotonic clock. */

@@ -30,7 +30,7 @@ import { successorWarnings } from "./waiting-successors.ts";
 
 type LiveHost = ChangeHost & { readonly live: LiveCluster };
 
-/** Clients of every version wait 15 s for the answer to a routine change. */
+/** Clients wait 15 s for the answer to a routine change. */
 const ROUTINE_SECONDS = 10;
 /** Only the command performs statements, so no call's timeout limits their wait. */
 const STATEMENT_SECONDS = 600;
@@ -57,8 +57,7 @@ export async function performChange(request: ChangeRequest, host: ChangeHost): P
     const tried = withSuccessorWarnings(await tryChange(request, host), host);
     const change = { before: tried.before.root, after: tried.root };
     const stops = stopsBefore(request.intents, change, host.factsOf(tried.before));
-    const ordersDeletions = !sparesUsers(request.intents) && (await live.ordersDeletions());
-    return { ...tried, stops, ordersDeletions, sparesUsers: sparesUsers(request.intents) };
+    return { ...tried, stops, sparesUsers: sparesUsers(request.intents) };
   }
   await awaitRenameable(request.intents, { ...host, live });
   const done = await (mayDelete(request)
@@ -141,7 +140,6 @@ async function awaitRenameable(intents: readonly Intent[], host: LiveHost): Prom
 
 /** Makes one write where the cluster allows it, so that an interruption leaves nothing disabled. */
 async function deleteAndWait(request: ChangeRequest, host: LiveHost): Promise<Performed> {
-  if (!(await host.live.ordersDeletions())) return stopAndDelete(request, host);
   let deletion: Deletion = new Map();
   const requireStoppable = async (prepared: Prepared): Promise<void> => {
     const { before, root } = prepared;

@@ -1,7 +1,7 @@
 /**
  * The steps of every change: read the CIB, plan, validate, store, and start again if another client
  * was faster. A node runs them for the API and for the command. The command runs them itself on a
- * file or an older node. All effects are the host's.
+ * file, or if the node declines. All effects are the host's.
  */
 import {
   type Cib,

@@ -3,7 +3,7 @@
  *
  * The stop spells its `target-role` in capitals. Any tool that disables the resource meanwhile
  * writes `Stopped`, and so takes the setting over. A separate marker would need more than an
- * operator's rights, and older nodes, pcs and crmsh would leave it in place.
+ * operator's rights, and pcs and crmsh would leave it in place.
  */
 import { attributeValue, definitionOf } from "./attribute-value.ts";
 import { type Draft, type DraftElement, plainPairs } from "./draft.ts";

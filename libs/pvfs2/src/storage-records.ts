@@ -3,7 +3,7 @@
  * The records are a replicated document, so that replacing or reverting the CIB keeps them.
  */
 import type { Cib } from "@quorate/cib";
-import { type Result, STORAGE_RECORDS_LEVEL, err, ok } from "@quorate/core";
+import { type Result, err, ok } from "@quorate/core";
 import { type ClusterPart, clusterParts } from "./cib-resources.ts";
 
 export const STORAGE_DOCUMENT = "storage-spaces";
@@ -28,13 +28,13 @@ export interface FoundStorage {
 /** `known`: the recorded space. `existing`: may adopt a space. `new`: may also create one. */
 export type StorageVerdict = "known" | "existing" | "new";
 
-/** Until an upgrade is finished, any server may have been started by a release without records. */
+/** Gives each server's record to all its keys. A server without a record gets `fallback`, if any. */
 export function storageRecords(
   text: string | undefined,
-  { cib, featureLevel }: { readonly cib: Cib; readonly featureLevel: number },
+  cib: Cib,
+  fallback?: typeof UNIDENTIFIED,
 ): StorageRecords {
   const records = new Map(parseStorageRecords(text ?? ""));
-  const fallback = featureLevel < STORAGE_RECORDS_LEVEL ? UNIDENTIFIED : undefined;
   for (const keys of clusterParts(cib).daemons.map(keysOf)) {
     const [id = fallback] = keys.flatMap((key) => records.get(key) ?? []);
     if (id !== undefined) for (const key of keys) records.set(key, id);

@@ -25,8 +25,7 @@ export async function printStatus(
   const { environment } = cli;
   const { status, moves } = await fetchView(await cli.client());
   if (outputAs === "json") {
-    // Report the Quorate version of the node that answered, not the version of this CLI. Nodes
-    // older than 0.3.0 report no version.
+    // Report the Quorate version of the node that answered, not the version of this CLI
     const version = status.nodes.find(({ name }) => name === status.node)?.version ?? null;
     cli.printJson({ ...withDeviceChecks(status), version, moves });
     return;

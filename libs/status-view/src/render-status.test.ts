@@ -2,6 +2,7 @@
  * Golden-file tests against testdata/status-*.txt. Review any change to those files as a change to
  * the user interface.
  */
+import { LOWEST_LEVEL } from "@quorate/core";
 import type {
   ClusterStatus,
   FailedOperationStatus,
@@ -185,11 +186,11 @@ const CASES: Readonly<Record<string, ClusterStatus>> = {
       node(
         name,
         at === 4 ? "OFFLINE" : "online",
-        at < 2 ? { version: "0.2.0" } : at === 2 ? { version: "0.1.1" } : {},
+        at < 2 ? { version: "0.9.0" } : at === 2 ? { version: "0.8.0" } : {},
       ),
     ),
-    featureLevel: 3,
-    featureLevelKnown: 4,
+    featureLevel: LOWEST_LEVEL,
+    featureLevelKnown: LOWEST_LEVEL + 1,
   }),
   "node2-unclean": status({
     nodes: nodesWith("node2", "UNCLEAN (offline)", { resourceCount: 4 }),
@@ -404,7 +405,10 @@ test.each([
   const nodes = versions.map((version, at) =>
     node(`node${at}`, "online", version === null ? {} : { version }),
   );
-  const text = renderStatus(status({ nodes, featureLevelKnown: 1 }), { inactive: true, time: utc });
+  const text = renderStatus(status({ nodes, featureLevelKnown: LOWEST_LEVEL }), {
+    inactive: true,
+    time: utc,
+  });
   expect(/^ *\* Versions?: .*\n/m.exec(text)?.[0] ?? null).toBe(want);
   expect(text).not.toContain("Upgrade:");
 });

@@ -1,7 +1,7 @@
 /** Renders the full status as text, with the section order and wording of crm_mon. Pure. */
 import type { MoveInForce } from "@quorate/cib";
 import { WATCHDOG_ATTRIBUTE, parseNotice } from "@quorate/cib";
-import { conditionsOf, entryName, entryOf, finding, isFault } from "@quorate/health";
+import { entryName, entryOf, finding, isFault } from "@quorate/health";
 import type { ClusterStatus } from "@quorate/wire";
 import {
   type MomentText,
@@ -44,7 +44,7 @@ export function renderStatus(
   );
   const ended = fencingHistory.filter((record) => !failed.includes(record));
   const lines = [
-    verdictLine(conditionsOf(status)),
+    verdictLine(status.conditions),
     "",
     "Cluster Summary:",
     ...summaryLines(status, time),
@@ -68,7 +68,7 @@ export function renderStatus(
     ...section(
       0,
       "Notes",
-      (status.notes ?? []).flatMap((note) => bullet(1, note)),
+      status.notes.flatMap((note) => bullet(1, note)),
     ),
   ];
   return `${textOfLines(lines)}\n`;
@@ -147,7 +147,7 @@ function warningLines(status: ClusterStatus): string[] {
   return texts.length === 0 ? [] : ["", ...texts.map((text) => alarmLine(1, text))];
 }
 
-export function warningTexts({ warnings, options, conditions = [] }: ClusterStatus): string[] {
+export function warningTexts({ warnings, options, conditions }: ClusterStatus): string[] {
   // The node list shows the other faults that `warnings` lacks
   const others = conditions.filter((one) => {
     const { scope, legacy } = entryOf(one);

@@ -42,11 +42,6 @@ test("a thousand targets, of which fifty wait for a fencing", async () => {
   await expect(foldText(text, 80)).toMatchFileSnapshot("../testdata/summary-lost-node.txt");
 });
 
-test("the warnings of an older node are shown, although they have no condition", () => {
-  const status = fakeClusterStatus({ warnings: ["fencing is off"] });
-  expect(renderSummary(status, { time })).toContain("Problems:\n  *** fencing is off\n");
-});
-
 test("a migrating guest does not count as active on several nodes", () => {
   const migration = { source: "n2", target: "n1" };
   const resources = [{ id: "vm", kind: "primitive", nodes: ["n1", "n2"], migration }];

@@ -1,5 +1,5 @@
 /** Renders a status whose length does not grow with the resources. Problems come first. Pure. */
-import { type Condition, conditionsOf, entryName, isFault } from "@quorate/health";
+import { type Condition, entryName, isFault } from "@quorate/health";
 import { alarmLine, bullet, bulletList, section, textOfLines } from "@quorate/terminal";
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import { moveLine } from "./move-constraint-reminder.ts";
@@ -29,8 +29,7 @@ export function renderSummary(
   status: ClusterStatus,
   { time, moves = [], moment = time }: Omit<StatusOptions, "inactive">,
 ): string {
-  const { nodes, pendingNodes, failedOperations, pendingFencing, notes = [] } = status;
-  const conditions = conditionsOf(status);
+  const { nodes, pendingNodes, failedOperations, pendingFencing, notes, conditions } = status;
   const silent = new Set(nodes.flatMap((one) => (one.unclean || one.suspect ? one.name : [])));
   const leaves = status.resources.flatMap(leavesOf);
   const byState = Map.groupBy(leaves, (leaf) => stateOf(leaf, silent));

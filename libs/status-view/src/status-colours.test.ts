@@ -9,7 +9,7 @@ const readable = (text: string): string =>
 
 const STATUS = `Cluster Summary:
   * Cluster: web
-  * Current DC: node1 (feature level 3) - partition with quorum
+  * Current DC: node1 (feature level 9) - partition with quorum
   * 5 resource instances configured (1 DISABLED)
 
   *** Fencing is DISABLED: the resources of a lost node may run twice, and destroy their data
@@ -41,7 +41,7 @@ test("colours states, but not names that look like states", () => {
   expect(readable(paintStatus(STATUS, 200))).toMatchInlineSnapshot(`
     "Cluster Summary:
       * Cluster: web
-      * Current DC: node1 (feature level 3) - <green>partition with quorum</>
+      * Current DC: node1 (feature level 9) - <green>partition with quorum</>
       * 5 resource instances configured <yellow>(1 DISABLED)</>
 
     <red>  *** Fencing is DISABLED: the resources of a lost node may run twice, and destroy their data</>

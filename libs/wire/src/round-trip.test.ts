@@ -791,6 +791,7 @@ const clusterStatus: Arbitrary<ClusterStatus> = record({
   warnings: names,
   pendingNodes: few(record({ node: name, secondsLeft: nat32 })),
   notes: names,
+  conditions: fc.constant([]),
   timers: record({ deadTimeMs: nat32, beatIntervalMs: nat32, electionMs: nat32 }),
   twoNodes: record({
     peer: name,

@@ -2,7 +2,7 @@
  * Runs the direct alarms (@quorate/notifier) with real sinks. Every node does, so every node keeps
  * its own copy of the cluster's recipients and silences, for when the policy-engine is down.
  */
-import { type AlarmStatus, STABLE_UPTIME_MS, isUnknownCall, reasonOf } from "@quorate/core";
+import { type AlarmStatus, reasonOf } from "@quorate/core";
 import {
   AlarmPoller,
   AlarmSender,
@@ -27,16 +27,6 @@ export interface DirectAlarmsOptions {
   /** Called when `substitute` has changed. */
   readonly onSubstitute: () => void;
 }
-
-/** A policy-engine of an older version answers, and has no alarms to report. */
-const OLDER_VERSION: AlarmStatus = {
-  canCommit: true,
-  alarms: [],
-  substitute: null,
-  toleranceMs: 0,
-  uptimeMs: STABLE_UPTIME_MS,
-  settingsVersion: "",
-};
 
 export class DirectAlarms {
   readonly #options: DirectAlarmsOptions;
@@ -65,11 +55,7 @@ export class DirectAlarms {
     this.#poller = new AlarmPoller(node, {
       timers,
       poll: (uptimeMs, onAnswer) =>
-        void cluster
-          .pollAlarms({ uptimeMs, sinks })
-          .then(onAnswer, (error: unknown) =>
-            onAnswer(isUnknownCall(error) ? OLDER_VERSION : null),
-          ),
+        void cluster.pollAlarms({ uptimeMs, sinks }).then(onAnswer, () => onAnswer(null)),
       onStatus: (status) => this.#onStatus(status),
       onAlarms: (alarms) => sender.update(alarms),
     });

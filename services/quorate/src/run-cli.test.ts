@@ -15,12 +15,12 @@ import type {
   RecoveryPlan,
 } from "@quorate/client";
 import type { CliEnvironment } from "@quorate/cli";
-import { type ClusterEvent, FEATURE_LEVEL, QuorateError } from "@quorate/core";
+import { LOWEST_LEVEL, type ClusterEvent, FEATURE_LEVEL, QuorateError } from "@quorate/core";
 import { outlineOf, schedule } from "@quorate/scheduler";
 import type { ClusterStatus, FenceRecord, KeptDecision } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
-import { OLDER_NODE } from "@quorate/fixtures/older-node";
+import { BUSY_NODE } from "@quorate/fixtures/busy-node";
 import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import { runCli } from "./run-cli.ts";
 
@@ -135,7 +135,7 @@ let proofs: readonly FencingProof[];
 let fenceDone: { readonly action?: "off" | "reboot" };
 
 const client: QuorateClient = {
-  ...OLDER_NODE,
+  ...BUSY_NODE,
   status: async () => {
     const status = statusNow;
     afterStatus.shift()?.();
@@ -171,7 +171,7 @@ const client: QuorateClient = {
     return answer(`fence ${JSON.stringify(request)}`, said);
   },
   changeNode: async ({ change, node, by }) => answer(`${change} ${node} by ${by}`, undefined),
-  finishUpgrade: async ({ by }) => answer(`finish upgrade by ${by}`, 2),
+  finishUpgrade: async ({ by }) => answer(`finish upgrade by ${by}`, FEATURE_LEVEL),
   confirmFence: async ({ node, by }) => answer(`confirm ${node} by ${by}`, undefined),
   planRecovery: async () => answer("plan recovery", recovery),
   recover: async ({ cluster, by }) => answer(`recover ${cluster} by ${by}`, undefined),
@@ -521,9 +521,9 @@ describe("cib verify", () => {
 describe("upgrade", () => {
   test.each([
     {
-      level: 1,
+      level: LOWEST_LEVEL,
       want: new RegExp(
-        `^The cluster has feature level 1, and this version supports ${FEATURE_LEVEL}: ` +
+        `^The cluster has feature level ${LOWEST_LEVEL}, and this version supports ${FEATURE_LEVEL}: ` +
           "an upgrade is not finished\\. .*quorate upgrade finish\\n$",
         "s",
       ),
@@ -539,7 +539,7 @@ describe("upgrade", () => {
   test("finish", async () => {
     expect(await run(["upgrade", "finish"])).toBe(0);
     expect(changes()).toStrictEqual(["finish upgrade by root@node1"]);
-    expect(out).toBe("The cluster now has feature level 2\n");
+    expect(out).toBe(`The cluster now has feature level ${FEATURE_LEVEL}\n`);
   });
 });
 

@@ -3,8 +3,6 @@
 # made only after the primary of that generation has stopped.
 declare -A reports
 REPORT=$sync_id-position
-# Releases up to 0.6.0 elect with PAF, which exchanges TIMELINE#POSITION
-PAF_REPORT=lsn_location-$sync_id
 
 has_position() {
   read_server && [[ -n $position ]] && return
@@ -25,43 +23,21 @@ report() {
   fi
   describe_copy "$(data_condition)"
   private_attribute "$REPORT" --update "${record[generation]} $own_report"
-  private_attribute "$PAF_REPORT" --update "$timeline#$position"
 }
 
 withdraw() {
-  private_attribute "$PAF_REPORT" --delete
   private_attribute "$REPORT" --delete
   sync_end_wait
 }
 
 # Fills `reports` for this generation. True if every running server has reported.
 read_reports() {
-  local name generation value upgraded=
+  local name generation value
   reports=()
   while read -r name generation value; do
-    upgraded+=" $name"
     if [[ $generation == "${record[generation]}" ]]; then reports[$name]=$value; fi
   done < <(values_of "$REPORT")
-  # PAF's value has no generation, so it is current only after a notification
-  if [[ $action != elect && -n $(without "$running" "$upgraded") ]]; then
-    while read -r name value; do
-      if ! contains "$upgraded" "$name" && [[ $value =~ ^[0-9]+#[0-9]+$ ]]; then
-        reports[$name]=$(from_paf "${value%#*}" "${value#*#}")
-      fi
-    done < <(values_of "$PAF_REPORT")
-  fi
   [[ -z $(without "$running" "${!reports[*]}") ]]
-}
-
-# from_paf TIMELINE POSITION prints a report, and assumes that timeline numbers are unique.
-from_paf() {
-  local known own=${branch:-}
-  local timeline=$1 position=$2 branch=$1@0/0@0 branches=' ' rank fork
-  for known in "$own" "${record[base]}" "${record[branch]}"; do
-    if [[ $known == "$1@"* ]]; then branch=$known; fi
-  done
-  rank_copy
-  echo "$((rank == RIVAL ? UNTRACKED : rank)) $branch $position 1"
 }
 
 is_overridden() {

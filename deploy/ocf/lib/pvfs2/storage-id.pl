@@ -16,7 +16,7 @@ BEGIN {
 }
 
 my $ID_FILE = 'quorate-storage-id';
-my ($USAGE, $WRONG) = (64, 65);
+my $WRONG = 65;
 my ($ENOENT, $ENOTDIR) = (2, 20);
 
 my ($task, @directories) = @ARGV;
@@ -68,8 +68,6 @@ sub ask {
     finish($OCF_ERR_GENERIC, "cannot $verb the storage: the policy-engine does not answer")
         if !defined $value;
     return $value if $kind eq 'ok';
-    # After an update of the package, the previous policy-engine runs until it is restarted.
-    return 'existing' if $value == $USAGE;
     finish($OCF_ERR_GENERIC, "cannot $verb the storage: set its paths in fsconfig, not in an Include")
         if $value == $WRONG && grep { $_ eq '' } @directories;
     finish($OCF_ERR_GENERIC, "cannot $verb the storage: $text") if $value != $WRONG;

@@ -13,7 +13,7 @@ BEGIN {
     require "$folder$_" for qw(../agent.pl ../mounts.pl request.pl);
 }
 
-my ($USAGE, $ELSEWHERE) = (64, 65);
+my $ELSEWHERE = 65;
 my ($ENOENT, $ENOTDIR) = (2, 20);
 my $O_PATH = 010_000_000;
 
@@ -29,8 +29,6 @@ sub judge {
     my (@paths) = @_;
     my ($kind, @directories) = request('mounts');
     die "the policy-engine does not answer\n" if $kind eq '';
-    die "the policy-engine is older than this agent: run `quorate upgrade restart`\n"
-        if $kind ne 'ok' && $directories[0] eq $USAGE;
     die "$directories[1]\n" if $kind ne 'ok';
     return $OCF_SUCCESS if !@directories;
     die "its paths are unknown: set them in fsconfig or an included file, and give each Include an absolute path\n"

@@ -1,16 +1,12 @@
 import { expect, test } from "vitest";
-import { olderSbdStatus } from "../older-nodes.ts";
 import { checkFenceDevices } from "./check-fencing.ts";
 import type { Site } from "./preflight-input.ts";
 
-const READY = "sbd plug n1: status: watches slot 3 of /a, slot 3 of /b; fencing takes 21.2 s";
 const WARNING = { level: "warning", text: "sbd has no spare disk to fence it: /c: EIO" };
 
 test.each([
   [{ detail: "power on" }, []],
   [{ detail: "in any words", diskErrors: "/c: EIO" }, [WARNING]],
-  [olderSbdStatus(READY), []],
-  [olderSbdStatus(`${READY}; /c: EIO`), [WARNING]],
 ])("warns only if an SBD disk is unusable: %j", (status, faults) => {
   const fencing = [{ node: "n1", device: "sbd", isProven: true, ...status }];
   expect([...checkFenceDevices({ fencing } as unknown as Site)]).toMatchObject(faults);

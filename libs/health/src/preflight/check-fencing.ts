@@ -35,7 +35,7 @@ export function* checkFenceAgents({ needs, reported }: Site): Iterable<Fault> {
     for (const { agent, isThere, failure, missing } of fenceAgents) {
       const isPlugin = agent.startsWith("external/");
       const install = installCommand(family, isPlugin ? "cluster-glue" : "fence-agents");
-      const devices = needs.fenceDevices?.filter((one) => one.agent === agent) ?? [];
+      const devices = needs.fenceDevices.filter((one) => one.agent === agent);
       if (!isThere) {
         const text = `${agent} is not installed: the node cannot fence others with it`;
         yield { ...error(node, text, install), disables: usedHere(devices) };
@@ -67,7 +67,7 @@ export function* checkFenceSecrets({ reported }: Site): Iterable<Fault> {
 
 /**
  * A gap is an error only in two-node mode. Otherwise it is a note, which leaves the exit code at 0:
- * the administrator has not asked for failover, and earlier releases reported no problem.
+ * the administrator has not asked for failover.
  */
 export function* checkTwoNodes({ twoNodeGaps = [] }: Site): Iterable<Fault> {
   const isModeOn = twoNodeGaps.every(({ kind }) => kind !== "mode-off");

@@ -1,3 +1,4 @@
+import { FEATURE_LEVEL } from "@quorate/core";
 import { expect, test } from "vitest";
 import { readFacts } from "./node-facts.ts";
 import { evaluatePreflight } from "./evaluate-preflight.ts";
@@ -11,7 +12,15 @@ function rows(kinds: readonly (string | null)[], hasPauseTolerance = false): rea
     const node = `n${index}`;
     const space = { path: "/data", freeBytes: null };
     const platform = kind === null ? undefined : { kind, name: "x" };
-    const facts = { node, version: "1", featureLevel: 1, hostname: node, upMs: 1, space, platform };
+    const facts = {
+      node,
+      version: "1",
+      featureLevel: FEATURE_LEVEL,
+      hostname: node,
+      upMs: 1,
+      space,
+      platform,
+    };
     return { node, facts: readFacts(JSON.stringify(facts)), silence: "", clock: null };
   });
   return evaluatePreflight({ needs: NEEDS, nodes, hasPauseTolerance })

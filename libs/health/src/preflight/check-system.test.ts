@@ -1,3 +1,4 @@
+import { FEATURE_LEVEL } from "@quorate/core";
 import { expect, test } from "vitest";
 import { evaluatePreflight } from "./evaluate-preflight.ts";
 import { type Fact, readFacts } from "./node-facts.ts";
@@ -5,22 +6,22 @@ import { type Fact, readFacts } from "./node-facts.ts";
 const PLAIN = { firewall: null, selinux: "disabled", isFips: false, hasPerl: true };
 const CLOSED = { zone: "public", ports: ["4222/tcp"], isOpenNow: false, command: "open it" };
 
-/** Returns the rows for a node whose facts arrive as JSON. Null is a node of an older release. */
+/** Returns the rows for a node whose facts arrive as JSON. Null is a node that did not gather them. */
 function rowsOf(change: Partial<Fact<"system">> | null, more: object = {}): readonly string[] {
   const system = change === null ? {} : { family: "rhel", system: { ...PLAIN, ...change } };
-  const identity = { node: "a", hostname: "a", version: "", featureLevel: 1, upMs: 1 };
+  const identity = { node: "a", hostname: "a", version: "", featureLevel: FEATURE_LEVEL, upMs: 1 };
   const facts = readFacts(
     JSON.stringify({ ...identity, space: { path: "/" }, ...system, ...more }),
   );
   const resources = { agents: [], devices: [], volumeGroups: [], drbd: [], addresses: [] };
-  const needs = { nodes: [], fenceAgents: [], ...resources };
+  const needs = { nodes: [], fenceAgents: [], fenceDevices: [], alertAgents: [], ...resources };
   expect(facts).not.toBeNull();
   return evaluatePreflight({ needs, nodes: [{ node: "a", facts, silence: "", clock: null }] })
     .filter(({ check }) => ["firewall", "security", "programs"].includes(check))
     .map(({ level, text, remedy }) => `${level}: ${text} -> ${remedy}`);
 }
 
-test("says nothing about a plain system, or about a node of an older release", () => {
+test("says nothing about a plain system, or about one that was not inspected", () => {
   expect([...rowsOf({}), ...rowsOf(null)]).toEqual([]);
 });
 

@@ -1,4 +1,5 @@
 import { parseCib } from "@quorate/cib";
+import { FEATURE_LEVEL, LOWEST_LEVEL } from "@quorate/core";
 import { expect, test } from "vitest";
 import { type Fact, type NodeFacts, completeFacts } from "./node-facts.ts";
 import { evaluatePreflight } from "./evaluate-preflight.ts";
@@ -56,7 +57,7 @@ function factsOf(node: string): NodeFacts {
   return completeFacts({
     node,
     version: "1.2.0",
-    featureLevel: 3,
+    featureLevel: FEATURE_LEVEL,
     hostname: node,
     upMs: number * 86_400_000,
     space: { path: "/var/lib/quorate", freeBytes: 9e9 },
@@ -126,7 +127,7 @@ test("reports one ok row per check for a healthy cluster", () => {
     "ok addresses: 1 address, which no other machine uses",
     "ok programs: 2 agents are installed, with the programs that they call",
     "ok fencing: the fence devices reported the power status of every node",
-    "ok versions: Quorate 1.2.0 (feature level 3) on a, b and c",
+    `ok versions: Quorate 1.2.0 (feature level ${FEATURE_LEVEL}) on a, b and c`,
     "ok space: 8.3 GiB free or more; last boot: a, 24 h ago",
   ]);
 });
@@ -308,13 +309,14 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
   {
     name: "reports different versions and low disk space",
     changes: {
-      a: { version: "1.1.0", featureLevel: 2 },
+      a: { version: "1.1.0", featureLevel: LOWEST_LEVEL },
       b: { space: { path: "/data", freeBytes: 2 ** 28 } },
       c: { space: { path: "/data", freeBytes: 2 ** 20 } },
     },
     want: [
       "error space c: the disk with /data has only 1 MiB left",
-      "warning versions a: runs Quorate 1.1.0 (feature level 2), but b runs 1.2.0 (feature level 3)",
+      `warning versions a: runs Quorate 1.1.0 (feature level ${LOWEST_LEVEL}), ` +
+        `but b runs 1.2.0 (feature level ${FEATURE_LEVEL})`,
       "warning space b: the disk with /data has only 256 MiB left",
     ],
   },

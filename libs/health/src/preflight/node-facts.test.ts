@@ -1,10 +1,11 @@
+import { FEATURE_LEVEL } from "@quorate/core";
 import { expect, test } from "vitest";
 import { readFacts } from "./node-facts.ts";
 
 const least = {
   node: "a",
   version: "1.0.0",
-  featureLevel: 3,
+  featureLevel: FEATURE_LEVEL,
   hostname: "a",
   upMs: 1,
   space: { path: "/data", freeBytes: null },

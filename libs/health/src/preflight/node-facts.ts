@@ -17,9 +17,8 @@ const NODE_FACTS = {
   platform: {
     orNull: { kind: { oneOf: ["hardware", "container", "vm", "cloud"] }, name: "string" },
   },
-  /** Releases up to 0.4.0, which do not report a family, were packaged only for Debian. */
   family: { oneOf: ["debian", "rhel", "suse"] },
-  /** Only `quorate preflight` and `join` gather this, and only since release 0.5.0. */
+  /** Only `quorate preflight` and `join` gather this. */
   system: {
     orNull: {
       /** The cluster's ports that firewalld blocks. Null if it is not running, or was not asked. */
@@ -35,7 +34,7 @@ const NODE_FACTS = {
       hasPerl: "boolean",
     },
   },
-  /** The version of the running nats-server. Only members since 0.6.0 report this. */
+  /** The version of the running nats-server. Only members report this. */
   natsVersion: { orNull: "string" },
   /** Free space in the cluster's data directory. */
   space: { path: "string", freeBytes: { orNull: "number" } },
@@ -78,25 +77,25 @@ const NODE_FACTS = {
   ],
   /** The systemd units that start the daemon of an agent at boot. */
   enabledUnits: [{ agent: "string", unit: "string" }],
-  /** Other reasons why the unit of an agent's daemon is unsafe for a resource. Since 0.5.0. */
+  /** Other reasons why the unit of an agent's daemon is unsafe for a resource. */
   unitHazards: [{ agent: "string", text: "string", remedy: "string" }],
   /** `isEnabled`: systemd starts Pacemaker at boot. */
   pacemaker: { orNull: { isRunning: "boolean", isEnabled: "boolean" } },
-  /** Tools that an agent or its DRBD handler calls by path, and that are not ours. Since 0.5.0. */
+  /** Tools that an agent or its DRBD handler calls by path, and that are not ours. */
   wrongTools: [
     {
       agent: "string",
       path: "string",
       isThere: "boolean",
-      /** The primitive whose DRBD handler calls the tool. Since 0.7.0. */
+      /** The primitive whose DRBD handler calls the tool. */
       handlerOf: { orNull: "string" },
     },
   ],
-  /** The NFS servers that cannot move cleanly. Since 0.7.0. */
+  /** The NFS servers that cannot move cleanly. */
   nfsServers: [
     { resource: "string", usesInitScript: "boolean", lacksScope: "boolean", hidesLocks: "boolean" },
   ],
-  /** The Lustre targets that their agent would never unmount. Since 0.7.0. */
+  /** The Lustre targets that their agent would never unmount. */
   lustreTargets: [
     {
       resource: "string",
@@ -105,11 +104,11 @@ const NODE_FACTS = {
       hasWrongShell: "boolean",
     },
   ],
-  /** The findings of `quorate pvfs2 check`. Only node checks since 0.8.0 report this. */
+  /** The findings of `quorate pvfs2 check`. Only node checks report this. */
   pvfs2Faults: ["string"],
   /** A digest of the servers, paths and handles in each PVFS2 configuration. Reported likewise. */
   pvfs2Layouts: [{ path: "string", digest: "string" }],
-  /** The virtual machines that may run here. Only node checks since 0.8.0 report this. */
+  /** The virtual machines that may run here. Only node checks report this. */
   guests: [
     {
       resource: "string",
@@ -136,7 +135,7 @@ const NODE_FACTS = {
     },
   ],
   alertAgents: [{ path: "string", isThere: "boolean", isExecutable: "boolean" }],
-  /** When the facts were gathered, by the node's clock. Only members since 0.5.0 report this. */
+  /** When the facts were gathered, by the node's clock. Only members report this. */
   atMs: { orNull: "number" },
   /** Whether the node could start each primitive that may run on it. Reported like `atMs`. */
   starts: [
@@ -157,7 +156,7 @@ const NODE_FACTS = {
   ],
   /** The fence secrets that the node cannot read. Reported like `atMs`. */
   fenceSecrets: [{ device: "string", detail: "string" }],
-  /** The kind of the configured watchdog. Only node checks since 0.7.0 report this. */
+  /** The kind of the configured watchdog. Only node checks report this. */
   watchdog: { oneOf: ["unknown", "hardware", "softdog", "virtual"] },
   /** The preflight checks whose data could not be collected, with the reasons. */
   problems: [{ check: "string", text: "string" }],
@@ -181,7 +180,7 @@ export function readFacts(text: string): NodeFacts | null {
   }
 }
 
-/** Adds the facts that were not gathered. Throws if one that every release reports is missing. */
+/** Adds the facts that were not gathered. Throws if a required one is missing. */
 export function completeFacts(gathered: Partial<NodeFacts>): NodeFacts {
   return readShaped(NODE_FACTS, gathered) as NodeFacts;
 }

@@ -12,7 +12,7 @@ test("a fault names its nodes, unless all have it", () => {
   expect(pvfs2Warnings(machines)).toEqual(["all", "on n2: one"]);
 });
 
-test("nodes with different files are named; an older node reports none", () => {
+test("nodes with different files are named; a node that reports none is not", () => {
   expect(pvfs2Warnings([machine("n1", "a"), machine("n2", "")])).toEqual([]);
   expect(pvfs2Warnings([machine("n1", "a"), machine("n2", "b"), machine("n3", "a")])).toEqual([
     expect.stringMatching(/^\/fs\.conf has other servers, .* on n1.* n3 than on n2\. Install/),

@@ -23,10 +23,10 @@ export interface PreflightNeeds {
   readonly agents: readonly AgentNeed[];
   /** The fence agents that are not built in, such as `fence_ipmilan`. */
   readonly fenceAgents: readonly string[];
-  /** The devices of those agents. Absent in requests from older versions. */
-  readonly fenceDevices?: readonly FenceDeviceNeed[];
-  /** Paths of alert agents. Absent in requests from older versions. */
-  readonly alertAgents?: readonly string[];
+  /** The devices of those agents. */
+  readonly fenceDevices: readonly FenceDeviceNeed[];
+  /** Paths of alert agents. */
+  readonly alertAgents: readonly string[];
   readonly devices: readonly ResourceNeed[];
   readonly volumeGroups: readonly ResourceNeed[];
   readonly drbd: readonly ResourceNeed[];

@@ -23,7 +23,7 @@ export function setupFindings(
   ];
 }
 
-/** Older releases do not name the resource. */
+/** A tool without `handlerOf` is called by the agent itself, for any of its resources. */
 export function neededTools(
   needs: readonly AgentNeed[],
   machines: readonly SetupFacts[],

@@ -10,7 +10,6 @@ interface Given {
   /** Each topology level as `target devices`. */
   readonly levels?: readonly string[];
   readonly properties?: Readonly<Record<string, string>>;
-  readonly featureLevel?: number;
   readonly hasWatchdogs?: boolean;
 }
 
@@ -19,7 +18,7 @@ const BMCS = ["bmc-a fence_ipmilan a", "bmc-b fence_redfish b"];
 const OFF = { "two-node": "false" };
 
 function clusterOf(given: Given): TwoNodeCluster {
-  const { devices = [], levels = [], featureLevel = 5, hasWatchdogs = false } = given;
+  const { devices = [], levels = [], hasWatchdogs = false } = given;
   const pairs = Object.entries({ "two-node": "true", ...given.properties }).map(
     ([name, value]) => `<nvpair id="${name}" name="${name}" value="${value}"/>`,
   );
@@ -47,7 +46,7 @@ function clusterOf(given: Given): TwoNodeCluster {
     </configuration><status>${states.join("")}</status></cib>`);
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
   const nodes = ["b", "a"].map((name) => ({ name, isWitness: false }));
-  return { cib: parsed.value.cib, featureLevel, nodes };
+  return { cib: parsed.value.cib, nodes };
 }
 
 test.each<{ name: string; given: Given; want: readonly RegExp[] }>([
@@ -56,16 +55,6 @@ test.each<{ name: string; given: Given; want: readonly RegExp[] }>([
     name: "the mode is off",
     given: { devices: [PDU], properties: OFF },
     want: [/^NO FAILOVER: two-node mode is off.* run `quorate property set two-node=true`$/],
-  },
-  {
-    name: "an unfinished upgrade",
-    given: { devices: [PDU], featureLevel: 4 },
-    want: [/mode is off.* run `quorate upgrade finish`$/],
-  },
-  {
-    name: "an unfinished upgrade, and no property",
-    given: { devices: [PDU], featureLevel: 4, properties: OFF },
-    want: [/`quorate upgrade finish` and then `quorate property set two-node=true`$/],
   },
   {
     name: "fencing is disabled",

@@ -3,7 +3,7 @@
  * `preflight` all report these. Source: docs/adr/0029-two-nodes.md, rule 4.
  */
 import { type Cib, clusterValue, isSelfFencing } from "@quorate/cib";
-import { type NodeName, TWO_NODE_LEVEL } from "@quorate/core";
+import type { NodeName } from "@quorate/core";
 import {
   type FenceLevel,
   describeDevice,
@@ -31,7 +31,6 @@ export interface TwoNodeGap {
 
 export interface TwoNodeCluster {
   readonly cib: Cib;
-  readonly featureLevel: number;
   /** The whole member list, including nodes that are down or have no vote. */
   readonly nodes: readonly { readonly name: NodeName; readonly isWitness: boolean }[];
 }
@@ -81,14 +80,10 @@ export function twoNodeGapText(gap: ReportedGap): string {
   return twoNodeGapFinding(gap).text;
 }
 
-function modeGaps({ cib, featureLevel }: TwoNodeCluster): readonly TwoNodeGap[] {
-  const commands = [
-    ...(featureLevel < TWO_NODE_LEVEL ? ["quorate upgrade finish"] : []),
-    ...(clusterValue(cib, "two-node") ? [] : [ENABLE]),
-  ];
-  if (commands.length === 0) return [];
+function modeGaps({ cib }: TwoNodeCluster): readonly TwoNodeGap[] {
+  if (clusterValue(cib, "two-node")) return [];
   const text = "two-node mode is off, so neither node has quorum without the other";
-  const remedy = `Add a witness, or run ${commands.map((one) => `\`${one}\``).join(" and then ")}`;
+  const remedy = `Add a witness, or run \`${ENABLE}\``;
   return [{ kind: "mode-off", text, remedy }];
 }
 

@@ -60,10 +60,6 @@ export interface Copy extends CopyId {
   readonly isBlocked?: true;
 }
 
-export function lacksReplicationCheck(version: string | undefined): boolean {
-  return /^0\.[0-6]\./.test(version ?? "");
-}
-
 /** Keeps the order. */
 export function judgeCopies(all: readonly ReadCopy[]): readonly Copy[] {
   return all.map(({ resource, primitive, node, reading }) => {

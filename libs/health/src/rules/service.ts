@@ -42,10 +42,9 @@ export function lastingFindings(shortfalls: readonly Shortfall[]): Finding[] {
   return rootCauses(lasting).map((one) => shortfallFinding(one));
 }
 
-/** Returns a decision in the form that `quorate simulate` prints. An older node's has it already. */
+/** Returns a decision in the form that `quorate simulate` prints.  */
 export function withFindings<One extends Decision>(given: One): Omit<One, "working"> {
-  const { working, ...decision } = given;
-  if (working === undefined) return decision;
+  const { working: _, ...decision } = given;
   const findings = decisionFindings(given).map(({ delayMs: graceMs, ...one }) => ({
     ...one,
     graceMs,

@@ -5,7 +5,6 @@
  */
 import type { ClusterState } from "@quorate/scheduler";
 import { type Replica, configuredId } from "@quorate/replica";
-import { INTERLOCK_LEVEL } from "@quorate/core";
 import type { Recorded } from "../condition.ts";
 import { isHeldByUser, isHold } from "../rules/hold-findings.ts";
 import {
@@ -21,17 +20,14 @@ import {
 export function currentProblems(
   problems: readonly Recorded[],
   state: ClusterState,
-  { ledger, featureLevel }: Pick<Replica, "ledger" | "featureLevel">,
+  { ledger }: Pick<Replica, "ledger">,
 ): readonly Recorded[] {
   return problems.flatMap((problem) => {
     const { resource, isFlapping = false } = problem;
     if (resource === null) return [problem];
     if (problem.kind === "resource-unconfirmed") {
       const holders = ledger.holders.get(configuredId(resource)) ?? [];
-      // Below that level, this node's ledger may lack a holder that the DC knows
-      const isEnded =
-        featureLevel >= INTERLOCK_LEVEL && !holders.some(({ node }) => node === problem.node);
-      return isEnded ? [] : [problem];
+      return holders.some(({ node }) => node === problem.node) ? [problem] : [];
     }
     if (problem.kind === "resource-on-stopped-node") {
       const { stranded } = state.nodes.find(({ name }) => name === problem.node) ?? {};

@@ -21,7 +21,7 @@ import {
   switchingLevels,
   withSbdTarget,
 } from "@quorate/fencing-gateway";
-import { type FenceCheckResult, olderSbdStatus } from "@quorate/health";
+import type { FenceCheckResult } from "@quorate/health";
 import { type Replica, isStartedOn } from "@quorate/replica";
 import { planQuery } from "../fence-state/fence-planning.ts";
 import { isIsolated } from "../fence-state/isolated-nodes.ts";
@@ -138,7 +138,7 @@ export function judgeFenceTest(
   if (isOptional === true && isNotCovered === true)
     return { ...about, isProven: false, detail, isUncovered: true };
   if (outcome !== "succeeded" || powered === null) return { ...about, isProven: false, detail };
-  if (isSbd(device)) return { ...about, isProven: true, ...(sbd ?? olderSbdStatus(detail)) };
+  if (isSbd(device)) return { ...about, isProven: true, detail, ...sbd };
   const isolates = describeDevice(device).effect === "isolates";
   const power = `${isolates ? "access" : "power"} ${powered ? "on" : "off"}`;
   if (powered || !isAlive) return { ...about, isProven: true, detail: power };

@@ -68,8 +68,6 @@ interface CommandHeader {
 export interface DeletionSteps {
   /** Disable resources that are about to be deleted. They take effect before any command. */
   readonly stops?: readonly CibOperation[];
-  /** True if the cluster stops deleted resources under their last definition. */
-  readonly ordersDeletions?: boolean;
   /** True for `delete --no-stop`. */
   readonly sparesUsers?: boolean;
 }
@@ -77,7 +75,7 @@ export interface DeletionSteps {
 export function simulatedReplica(
   start: Cib,
   nowMs: number,
-  { stops = [], ordersDeletions = false, sparesUsers = false }: DeletionSteps = {},
+  { stops = [], sparesUsers = false }: DeletionSteps = {},
 ): SimulatedReplica {
   const startState = readState(start, nowMs);
   const replica = replicaOf(start, startState, nowMs);
@@ -95,9 +93,9 @@ export function simulatedReplica(
     if (error !== null) throw new QuorateError(error.code as QuorateErrorCode, error.message);
     // Unless the caller has set it, this replica does not have the cluster's feature level
     if (replica.featureLevel < LOWEST_LEVEL)
-      replica.deletions = ordersDeletions
-        ? replica.deletions.map((one) => ({ ...one, sparesUsers: false }))
-        : [];
+      replica.deletions = sparesUsers
+        ? []
+        : replica.deletions.map((one) => ({ ...one, sparesUsers: false }));
     const { notes } = replica;
     if (sparesUsers)
       notes.formerOrders = notes.formerOrders.map((one) => ({ ...one, isBinding: false }));

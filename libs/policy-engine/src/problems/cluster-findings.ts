@@ -97,14 +97,14 @@ export function* voteFindings(
 }
 
 function setupFindings(replica: Replica): readonly Finding[] {
-  const { cib, view, featureLevel } = replica;
+  const { cib, view } = replica;
   const members = view.members.map(({ node }) => node);
   const witnesses = witnessesIn(replica);
   const nodes = [...replica.nodes.keys()].map((name) => ({
     name,
     isWitness: witnesses.includes(name),
   }));
-  const ofPair = view.id === 0 ? null : twoNodeGaps({ cib, featureLevel, nodes });
+  const ofPair = view.id === 0 ? null : twoNodeGaps({ cib, nodes });
   const ofFencing = fencingSetupFindings({
     cib,
     members,

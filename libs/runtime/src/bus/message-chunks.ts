@@ -1,8 +1,8 @@
 /**
  * Splits messages above the NATS size limit into numbered chunks. A published message is sent as a
  * sequence of chunks. For a reply only the first chunk is sent, because a server may allow just one
- * reply per request; the requester fetches the rest. Older Quorate versions, which do not support
- * chunks, drop them as invalid, since no protobuf or JSON message starts with the same bytes.
+ * reply per request; the requester fetches the rest. A chunk cannot be mistaken for a message,
+ * since no protobuf or JSON message starts with the same bytes.
  */
 import { randomBytes } from "node:crypto";
 import { assert } from "@quorate/core";

@@ -36,7 +36,7 @@ export async function keepCommonKey({ data }: Paths, key: string): Promise<void>
   await writeDurable(commonFile(data), `${key}\n`, SECRET_MODE);
 }
 
-/** Returns null if no shared key was recorded yet. Releases before 0.3.0 did not record one. */
+/** Returns null if no shared key was recorded yet. */
 export async function readCommonKey({ data }: Paths): Promise<string | null> {
   try {
     const key = await readSecret(commonFile(data));

@@ -170,7 +170,7 @@ export function unaryCall<C, M extends keyof C & string>(
 export function followStream<Res>(options: {
   open: () => ClientReadableStream<Res>;
   onMessage(message: Res): void;
-  onState(state: "open" | "closed"): void;
+  onState?(state: "open" | "closed"): void;
   retryMs: number;
 }): { close(): void } {
   let stopped = false;
@@ -183,14 +183,14 @@ export function followStream<Res>(options: {
     const opened = (): void => {
       if (stopped || state !== "opening") return;
       state = "open";
-      options.onState("open");
+      options.onState?.("open");
     };
     const closed = (): void => {
       if (state === "closed") return;
       const wasOpen = state === "open";
       state = "closed";
       if (stopped) return;
-      if (wasOpen) options.onState("closed");
+      if (wasOpen) options.onState?.("closed");
       retry = new Timer(start, options.retryMs);
     };
     stream.on("metadata", opened);

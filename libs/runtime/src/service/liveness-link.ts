@@ -1,7 +1,7 @@
 /**
  * Chooses how the policy-engine or the executor exchanges liveness signals with membership. Shared
- * records are used only while the current Watch stream has offered them. Otherwise, as with an
- * older membership service, every signal is a message. Source: docs/internals/choices.md.
+ * records are used only while the current Watch stream has offered them. Otherwise every signal
+ * is a message. Source: docs/internals/choices.md.
  */
 import { type Log, type ServiceState, isUrgentSignal } from "@quorate/core";
 import { openSignalFiles } from "./liveness-files.ts";

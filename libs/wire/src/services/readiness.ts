@@ -45,7 +45,7 @@ function withProtoVerdict<One extends { readonly verdict: Verdict }>(
   return { ...one, verdict: verdicts.toProto(one.verdict, VERDICT) };
 }
 
-/** Release 0.4.0 sends no evidence and no times, so its answers count as simulated at time 0. */
+/** Evidence of an unknown level counts as simulated. */
 export function readinessFromProto(proto: ReadinessResponseProto): Readiness {
   const { verdict, nodes, warnings, atMs, notChecked, unavailable } = proto;
   const evidenceOf = (evidence: EvidenceProto | null | undefined): Evidence => ({

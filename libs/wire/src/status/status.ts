@@ -41,28 +41,24 @@ export interface ClusterStatus {
   readonly warnings: readonly string[];
   /** Nodes that have not been seen since a cold start. */
   readonly pendingNodes: readonly PendingNode[];
-  /**
-   * Problems that last until they are fixed, most severe first. Absent if the answering node runs a
-   * release before 0.3.0.
-   */
-  readonly problems?: readonly Problem[];
-  /** Everything that `quorate health` lists, worst first. Absent from nodes before 0.6.0. */
-  readonly conditions?: readonly Condition[];
+  /** Problems that last until they are fixed, most severe first. */
+  readonly problems: readonly Problem[];
+  /** Everything that `quorate health` lists, worst first. */
+  readonly conditions: readonly Condition[];
   /** The database replicas that were not current at the DC's last check, if any. */
   readonly replicaLags?: readonly ReplicaLag[];
   /** Suggestions for the operator about conditions that do no harm at present. */
-  readonly notes?: readonly string[];
+  readonly notes: readonly string[];
   /**
    * The highest feature level that the answering node's version supports. If this level exceeds
-   * `featureLevel`, an upgrade is unfinished. Absent if the answering node runs a release before
-   * 0.3.0.
+   * `featureLevel`, an upgrade is unfinished. Absent from a brief status.
    */
   readonly featureLevelKnown?: number;
-  /** Absent if the answering node runs a release before 0.4.0. */
+  /** Absent from a brief status. */
   readonly timers?: StatusTimers;
   /** Present if the cluster has exactly two nodes and no witness. */
   readonly twoNodes?: TwoNodesStatus;
-  /** Set while the DC is executing actions, such as a stop. Never set by releases before 0.5.0. */
+  /** Set while the DC is executing actions, such as a stop. */
   readonly isInTransition?: true;
 }
 
@@ -152,10 +148,7 @@ export interface NodeStatus {
   readonly attributes: Readonly<Record<string, string>>;
   /** Why the node is lost, due to be fenced, or in an unknown state. */
   readonly reason?: string;
-  /**
-   * The version of Quorate on the node. Absent if the node is unreachable or runs a release before
-   * 0.3.0. Release 0.3.0 reports itself as "0.1.0".
-   */
+  /** The version of Quorate on the node. Absent if the node is unreachable. */
   readonly version?: string;
   /**
    * Present while the node is unresponsive but not yet declared lost. `leftMs` is the time until

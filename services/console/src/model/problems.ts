@@ -1,6 +1,6 @@
 /** Lists the cluster's conditions, each with the action that the console offers for it. Pure. */
 import type { Action, ClusterStatus } from "@quorate/client";
-import { type Condition, conditionsOf, entryName } from "@quorate/health";
+import { type Condition, entryName } from "@quorate/health";
 import { commandLine } from "./command-line.ts";
 
 export interface ProblemRow extends Pick<
@@ -15,10 +15,9 @@ export interface ProblemRow extends Pick<
  * a hundred stopped resources do not hide their cause.
  */
 export function problemRows(
-  status: ClusterStatus,
+  { conditions }: ClusterStatus,
   { isLarge = false }: { readonly isLarge?: boolean } = {},
 ): readonly ProblemRow[] {
-  const conditions = conditionsOf(status);
   const kinds = isLarge ? [...Map.groupBy(conditions, entryName).values()] : [];
   return [...new Set([...kinds.map((alike) => alike[0]!), ...conditions])].map((condition) => {
     const { severity, node, text, detail, command, accepted } = condition;

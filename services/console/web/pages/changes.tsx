@@ -21,14 +21,9 @@ export function ChangesPage(): VNode {
     <Page title="Configuration changes">
       <div class="card">
         <Await loaded={loaded} what="the history">
-          {({ revisions, isRecording }) => (
+          {({ revisions }) => (
             <>
-              {!isRecording && (
-                <Empty>
-                  The history begins after <code>quorate upgrade finish</code>.
-                </Empty>
-              )}
-              {isRecording && revisions.length === 0 && <Empty>No changes are recorded yet.</Empty>}
+              {revisions.length === 0 && <Empty>No changes are recorded yet.</Empty>}
               <ol class="list">
                 {revisions.map((revision) => (
                   <Entry key={revision.index} {...revision} />

@@ -389,12 +389,6 @@ test("the place of the storage is judged by the host's section without an alias"
   );
 });
 
-test("the agent of 0.7.0 still finds its helper during an update", async () => {
-  const env = { ...(await withDisk()), OCF_RESOURCE_INSTANCE: "daemon1" };
-  const args = [join(OCF, "lib/storage-id.pl"), "check", dir, dir];
-  expect(await execute("perl", args, env)).toMatchObject({ code: 0, stdout: "new\n" });
-});
-
 test("the agent works through a symbolic link", async () => {
   const link = join(dir, "PVFS2");
   symlinkSync(join(OCF, "quorate/PVFS2"), link);

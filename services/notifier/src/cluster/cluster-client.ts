@@ -6,7 +6,6 @@ import {
   DocumentServiceClient,
   type GetDocumentResponseProto,
   NotifyServiceClient,
-  PolicyServiceClient,
   type PollAlarmsRequestProto,
   type PutDocumentRequestProto,
   alarmStatusFromProto,
@@ -16,7 +15,6 @@ import {
 export interface ClusterClient {
   /** Returns the recipients that were last reported as failing or unsubscribed. */
   troubled(): Promise<readonly string[]>;
-  featureLevel(): Promise<number>;
   pollAlarms(request: PollAlarmsRequestProto): Promise<AlarmStatus>;
   /** Returns version 0 if the document does not exist. */
   document(name: string): Promise<GetDocumentResponseProto>;
@@ -28,7 +26,6 @@ const CALL_MS = 3_000;
 
 export function createClusterClient(runDirectory: string): ClusterClient {
   const address = serviceAddress(runDirectory, "policy-engine");
-  const policy = createLocalRpcClient(PolicyServiceClient, address);
   const documents = createLocalRpcClient(DocumentServiceClient, address);
   const notify = createLocalRpcClient(NotifyServiceClient, address);
   const alarms = createLocalRpcClient(AlarmServiceClient, address);
@@ -42,20 +39,15 @@ export function createClusterClient(runDirectory: string): ClusterClient {
         const troubled = statuses.filter(({ state }) => state === "failing" || state === "ended");
         return troubled.map(({ name }) => name);
       } catch {
-        return []; // an older policy-engine lacks this call, so no recovery is reported
+        return []; // without an answer, no recovery is reported
       }
-    },
-    async featureLevel() {
-      return (
-        (await unaryCall(policy, "status", { brief: true }, CALL_MS)).status?.featureLevel ?? 0
-      );
     },
     document: (name) => unaryCall(documents, "getDocument", { name }, CALL_MS),
     async putDocument(change) {
       await unaryCall(documents, "putDocument", change, CALL_MS);
     },
     close() {
-      for (const client of [policy, documents, notify, alarms]) client.close();
+      for (const client of [documents, notify, alarms]) client.close();
     },
   };
 }

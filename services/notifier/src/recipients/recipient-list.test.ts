@@ -1,4 +1,4 @@
-import { DOCUMENTS_LEVEL, QuorateError } from "@quorate/core";
+import { QuorateError } from "@quorate/core";
 import { expect, test } from "vitest";
 import { publishRecipients } from "./recipient-list.ts";
 
@@ -10,7 +10,6 @@ test("writes the list only when it has changed", async () => {
   const written: string[] = [];
   let present = { version: 0, text: "" };
   const cluster = {
-    featureLevel: async () => DOCUMENTS_LEVEL,
     document: async () => present,
     async putDocument({ text, expected }: { text: string; expected: number }) {
       written.push(`${expected} ${text.includes("hook")}`);
@@ -35,7 +34,6 @@ test("writes the list only when it has changed", async () => {
 test("does not retry after a permanent error", async () => {
   let tries = 0;
   const cluster = {
-    featureLevel: async () => DOCUMENTS_LEVEL,
     document: async () => ({ version: 0, text: "" }),
     async putDocument() {
       tries += 1;
@@ -46,14 +44,13 @@ test("does not retry after a permanent error", async () => {
   expect(tries).toBe(1);
 });
 
-test("writes nothing while nodes older than 0.3.0 are present, and stops when aborted", async () => {
+test("stops retrying when aborted", async () => {
   const end = new AbortController();
   const cluster = {
-    async featureLevel() {
+    async document() {
       end.abort();
-      return DOCUMENTS_LEVEL - 1;
+      throw new QuorateError("QUORATE_NO_QUORUM", "no quorum");
     },
-    document: () => Promise.reject(new Error("not to be read")),
     putDocument: () => Promise.reject(new Error("not to be written")),
   };
   await publishRecipients({ recipients, cluster, node: "n1", end: end.signal });

@@ -3,13 +3,13 @@
  * recipients' status.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { DOCUMENTS_LEVEL, QUORATE_ERRORS, isQuorateError } from "@quorate/core";
+import { QUORATE_ERRORS, isQuorateError } from "@quorate/core";
 import { type ListedRecipient, RECIPIENTS_DOCUMENT, recipientsText } from "@quorate/notifier";
 import type { ClusterClient } from "../cluster/cluster-client.ts";
 
 export interface RecipientListParts {
   readonly recipients: readonly ListedRecipient[];
-  readonly cluster: Pick<ClusterClient, "featureLevel" | "document" | "putDocument">;
+  readonly cluster: Pick<ClusterClient, "document" | "putDocument">;
   /** The local node, recorded as the author. */
   readonly node: string;
   /** Aborted when another notifier takes over or the recipients change. */
@@ -20,7 +20,7 @@ const RETRY_MS = 5_000;
 
 /**
  * Writes the recipient list to the cluster, retrying until the write succeeds. The write needs
- * quorum, and all nodes must run version 0.3.0 or later. Never rejects.
+ * quorum. Never rejects.
  */
 export async function publishRecipients(parts: RecipientListParts): Promise<void> {
   const { end } = parts;
@@ -35,7 +35,6 @@ function isFinal(error: unknown): boolean {
 }
 
 async function tryPublish({ recipients, cluster, node: by }: RecipientListParts): Promise<boolean> {
-  if ((await cluster.featureLevel()) < DOCUMENTS_LEVEL) return false;
   const text = recipientsText(recipients);
   const present = await cluster.document(RECIPIENTS_DOCUMENT);
   if (present.text === text) return true;

@@ -133,11 +133,8 @@ export function createActionService(parts: ActionParts): RpcService {
       { before: cib.root, after: document },
       host.factsOf(cib),
     );
-    const ordersDeletions =
-      !sparesUsers(request?.intents ?? []) && (await host.live?.ordersDeletions()) === true;
     const job = {
       stops,
-      ordersDeletions,
       sparesUsers: sparesUsers(request?.intents ?? []),
       operation: isGuess ? operation : admitted,
       statuses,

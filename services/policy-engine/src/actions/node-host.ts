@@ -16,7 +16,7 @@ import {
   serializeXml,
   touchedPart,
 } from "@quorate/cib";
-import { INTERLOCK_LEVEL, QuorateError, SECRET_MASK } from "@quorate/core";
+import { QuorateError, SECRET_MASK } from "@quorate/core";
 import { type DeviceReport, type NodeAddress, changeConflicts } from "@quorate/health";
 import type { ChangeHost, LiveCluster } from "@quorate/operations";
 import { type PlannedChange, withoutPrivateAttributes } from "@quorate/policy-engine";
@@ -96,7 +96,6 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
     caller,
     live: {
       work: parts.dcWork,
-      ordersDeletions: async () => replica.featureLevel >= INTERLOCK_LEVEL,
       authorize,
       nowMs: () => clock.nowMs(),
       async pause(ms) {

@@ -57,16 +57,9 @@ export async function perform(
 async function predict(
   { analyst }: PerformParts,
   host: NodeHost,
-  {
-    before,
-    changes,
-    transient,
-    stops = [],
-    ordersDeletions = false,
-    sparesUsers = false,
-  }: Performed,
+  { before, changes, transient, stops = [], sparesUsers = false }: Performed,
 ): Promise<ChangeEffect | null> {
   if (changes.length + transient.length === 0) return null;
   await host.check({ changes, transient });
-  return analyst.run("effect", before, { changes, transient, stops, ordersDeletions, sparesUsers });
+  return analyst.run("effect", before, { changes, transient, stops, sparesUsers });
 }

@@ -11,7 +11,6 @@ import { type StatusChange, statusCommand } from "./status-changes.ts";
 export interface PredictionJob {
   /** The operations that stop resources before `operation` deletes them. */
   readonly stops: readonly CibOperation[];
-  readonly ordersDeletions: boolean;
   readonly sparesUsers?: boolean;
   readonly operation: CibOperation | null;
   readonly statuses: readonly StatusChange[];

@@ -40,7 +40,6 @@ function predict(change: Replacement, nowMs: number): PredictedApplication {
       changes: [replacementBy(change.after)],
       transient: [],
       stops: stops.ok ? stops.value : [],
-      ordersDeletions: true,
     }) ?? NO_EFFECT;
   const remaining = new Set(allResources(new Draft(change.after)).map(({ id }) => id));
   // The step of a removed group may stand for members that remain

@@ -152,7 +152,7 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
   function silenceOf(node: NodeName): string {
     const peer = engine.report?.peers.find((one) => one.node === node);
     return peer?.state === "alive"
-      ? "its policy-engine does not answer: it is restarting, or runs an older version"
+      ? "its policy-engine does not answer: it may be restarting"
       : "it is unreachable. The previous key stays valid until it has the new one";
   }
 
@@ -161,7 +161,8 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
     await ring.reload(); // an administrator may have just replaced the key file
     if (take !== undefined && take !== null && take !== ring.ring.key) {
       try {
-        if (engine.report?.key === undefined) throw new QuorateError("QUORATE_UNSAFE", OLD);
+        if (engine.report?.key === undefined)
+          throw new QuorateError("QUORATE_UNSAFE", NO_MEMBERSHIP);
         // Save the current key first, so that the key is not lost when the key file is replaced
         if (ring.ring.former === null) await keepCommonKey(config.paths, ring.ring.key);
         await replaceKey(config.paths, take);
@@ -203,7 +204,7 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
   };
 }
 
-const OLD = "its membership service is down or runs an older version: restart it first";
+const NO_MEMBERSHIP = "its membership service is down: restart it first";
 const FOREIGN = "it uses another cluster key: copy cluster.key from here to that node by hand";
 
 function hasProblem(answer: Answer): boolean {

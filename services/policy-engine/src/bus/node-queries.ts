@@ -15,7 +15,7 @@ export type NodeQuery = NonNullable<NodeQueryProto["kind"]>;
 export type NodeAnswer = NonNullable<NodeAnswerProto["kind"]>;
 
 export interface NodeQueries {
-  /** Resolves with null if the node does not answer in time, or runs an older version. */
+  /** Resolves with null if the node does not answer in time, or does not know the query. */
   ask(node: NodeName, query: NodeQuery, timeoutMs?: number): Promise<NodeAnswer | null>;
   /** Answers a request from another policy-engine. */
   answer(payload: Uint8Array): Promise<Uint8Array>;

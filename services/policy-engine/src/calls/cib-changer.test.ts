@@ -11,6 +11,7 @@ import {
   updateStatus,
   withAttribute,
 } from "@quorate/cib";
+import { LOWEST_LEVEL } from "@quorate/core";
 import { edit, replacementBy } from "@quorate/operations";
 import { type Command, applyCommand, createReplica } from "@quorate/replica";
 import { silentLogger } from "@quorate/runtime";
@@ -35,9 +36,9 @@ function targets(count: number, prefix = "t"): CibOperation {
 }
 
 /** A node whose status changes before every entry. The commands in `rivals` precede the next one. */
-function nodeWith(count: number, featureLevel = 7) {
+function nodeWith(count: number) {
   const replica = createReplica([], applyOperation(emptyCib(), targets(count)).value);
-  Object.assign(replica, { featureLevel, lastChange: { atMs: 1, by: "" } });
+  Object.assign(replica, { featureLevel: LOWEST_LEVEL, lastChange: { atMs: 1, by: "" } });
   const entries: Uint8Array[] = [];
   const rivals: object[] = [];
   const jobs: string[] = [];
@@ -130,13 +131,6 @@ test("a change above the limit is refused without being parsed", async () => {
   const operation = { ...targets(0), xml: "<".repeat(CHANGE_LENGTH_MAX + 1) };
   await expect(change(operation, WHO)).rejects.toThrow("16.1 MiB of XML, and the limit is 16 MiB");
   expect(jobs).toEqual([]);
-});
-
-test("before the upgrade is finished, older nodes can read every entry", async () => {
-  const { replica, entries, change } = nodeWith(2, 6);
-  await change({ ...replacementBy(replica.cib.root), force: true }, WHO);
-  await change(targets(500, "more"), WHO);
-  expect(entries.map((entry) => decodeCommand(entry).kind)).toEqual(["cib", "cib"]);
 });
 
 test("a load keeps a concurrent change of the document's attributes", async () => {

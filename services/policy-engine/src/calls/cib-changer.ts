@@ -2,7 +2,7 @@
 import { type Caller, admitChange, isRestricted, mayHaveMask } from "@quorate/access";
 import { type CibOperation, type XmlElement, epochText, requireLoadableSize } from "@quorate/cib";
 import { type Engine, admitCibOperation, asReadNow, isLoggedAsPatch } from "@quorate/policy-engine";
-import { CHANGE_DETAILS_LEVEL, QuorateError, isQuorateError } from "@quorate/core";
+import { QuorateError, isQuorateError } from "@quorate/core";
 import type { Command } from "@quorate/replica";
 import type { Clock, Logger } from "@quorate/runtime";
 import type { Analyst } from "../analysis/analyst.ts";
@@ -16,7 +16,7 @@ import { warmChecks } from "./warm-checks.ts";
 type CibCommand = Extract<Command, { kind: "cib" }>;
 
 /**
- * The maximum number of attempts at a CIB replace below `CIB_PATCH_LEVEL`, where the log refuses it
+ * The maximum number of attempts at a CIB replace that is not logged as a patch. The log refuses it
  * if the status section changes before it is committed.
  */
 const TRIES_MAX = 4;
@@ -58,11 +58,11 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
     asked: CibOperation,
     { describes }: { readonly describes: boolean },
   ): Promise<Pick<CibCommand, "operation" | "description">> {
-    const { cib, featureLevel } = replica;
+    const { cib } = replica;
     const admitted = admitCibOperation(replica, asked);
     if (!admitted.ok) throw new QuorateError("QUORATE_CIB_INVALID", admitted.error.join("\n"));
     const { operation, result } = admitted.value;
-    if (!describes || result === null || featureLevel < CHANGE_DETAILS_LEVEL) return { operation };
+    if (!describes || result === null) return { operation };
     const changes = await describeChange(cib, result, agentSecrets);
     return changes === ""
       ? { operation }

@@ -1,7 +1,7 @@
 /** Tests the validation of a client's CIB change before it becomes a log entry. */
 import { type CibOperation, parseCib } from "@quorate/cib";
 import type { Engine, RequestCommand } from "@quorate/policy-engine";
-import { QuorateError } from "@quorate/core";
+import { LOWEST_LEVEL, QuorateError } from "@quorate/core";
 import { silentLogger } from "@quorate/runtime";
 import { cibOperationToProto } from "@quorate/wire";
 import { expect, test } from "vitest";
@@ -17,18 +17,16 @@ function primitive(id: string, length: number): string {
 }
 
 /** Returns the error text, or the number of commands submitted to the log. */
-async function outcomeOf(
-  resources: string,
-  operation: CibOperation,
-  featureLevel = 2,
-): Promise<string> {
+async function outcomeOf(resources: string, operation: CibOperation): Promise<string> {
   const parsed =
     parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
     <resources>${resources}</resources><constraints/></configuration><status/></cib>`);
   if (!parsed.ok) throw new Error("not a CIB");
   const submitted: RequestCommand[] = [];
   const service = createCibService({
-    engine: { replica: { cib: parsed.value.cib, featureLevel } } as Engine,
+    engine: {
+      replica: { cib: parsed.value.cib, featureLevel: LOWEST_LEVEL, lastChange: { atMs: 0 } },
+    } as Engine,
     requests: {
       submit: (make) => {
         submitted.push(make("r"));
@@ -80,14 +78,11 @@ test.each([
   expect(await outcomeOf(before, change)).toMatch(want);
 });
 
-test.each([
-  { level: 1, want: /unfencing is not available until all nodes are upgraded/ },
-  { level: 2, want: /^taken: 1$/ },
-])("unfencing at feature level $level", async ({ level, want }) => {
+test("accepts a device that needs unfencing", async () => {
   const provides = `<nvpair id="f-p" name="provides" value="unfencing"/>`;
   const meta = `<meta_attributes id="f-m">${provides}</meta_attributes>`;
   const device = `<primitive id="f" class="stonith" type="fence_scsi">${meta}</primitive>`;
-  expect(await outcomeOf("", create(device), level)).toMatch(want);
+  expect(await outcomeOf("", create(device))).toBe("taken: 1");
 });
 
 test("accepts a replace although the status changes before and during the request", async () => {
@@ -99,7 +94,7 @@ test("accepts a replace although the status changes before and during the reques
     if (!parsed.ok) throw new Error("not a CIB");
     return parsed.value.cib;
   };
-  const replica = { cib: cibOf(5), featureLevel: 2 };
+  const replica = { cib: cibOf(5), featureLevel: LOWEST_LEVEL, lastChange: { atMs: 0 } };
   const told: string[] = [];
   const service = createCibService({
     engine: { replica } as Engine,

@@ -76,7 +76,7 @@ export function createEventService(options: EventServiceOptions): EventServiceSe
         });
     if (founding) return fromIndex > replica.applied || founding !== replica.founding;
     if (fromIndex <= replica.applied) return false;
-    // An older reader would drop all earlier events as duplicates
+    // A reader that sends no `founding` would drop all earlier events as duplicates
     const message = `the log ends at ${replica.applied}, so the position ${fromIndex} is not of this cluster`;
     throw new QuorateError("QUORATE_NOT_FOUND", `${message}. Start without a position`);
   }

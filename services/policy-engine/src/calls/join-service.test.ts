@@ -1,6 +1,6 @@
 /** Tests the join calls, which an unauthenticated machine makes with only a token. */
 import { type Cib, type CibOperation, applyOperation, clusterOption, parseCib } from "@quorate/cib";
-import { DEFAULT_PORTS, QuorateError, networkText } from "@quorate/core";
+import { LOWEST_LEVEL, DEFAULT_PORTS, QuorateError, networkText } from "@quorate/core";
 import { makeToken, silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";
 import { type JoinParts, createJoinService } from "./join-service.ts";
@@ -41,7 +41,6 @@ function serve({
   text = networkText(NETWORK) as string | null,
   peers = [] as object[],
   hasQuorum = true,
-  featureLevel = 4,
   cib = cibWith(""),
   voters = ["node1"],
 } = {}) {
@@ -51,7 +50,7 @@ function serve({
   const parts = {
     config: { cluster: "web", node: "node1" },
     engine: {
-      replica: { cib, documents, featureLevel, nodes: new Map() },
+      replica: { cib, documents, featureLevel: LOWEST_LEVEL, nodes: new Map() },
       electorate: { voters, learners: [] },
       report: { peers },
     },
@@ -165,7 +164,7 @@ test.each([
 async function admit(given: Parameters<typeof serve>[0], others = ["node2"], witness = false) {
   const more = others.map((name, at) => ({ name, address: `10.0.0.${at + 2}`, witness }));
   const text = networkText({ ...NETWORK, nodes: [...NETWORK.nodes, ...more] });
-  const { call, written } = serve({ featureLevel: 5, text, ...given });
+  const { call, written } = serve({ text, ...given });
   await call("admit", { token: tokenOf(KEY), node: "node2" });
   return written.filter(({ kind }) => kind !== "document");
 }
@@ -183,7 +182,6 @@ test.each([
     join: () => admit({ cib: cibWith('<nvpair id="t" name="two-node" value="false"/>') }),
   },
   { name: "a witness", join: () => admit({}, ["node2"], true) },
-  { name: "an unfinished upgrade", join: () => admit({ featureLevel: 4 }) },
   { name: "a third machine that is joining", join: () => admit({}, ["node2", "node3"]) },
   { name: "the replacement of one of two", join: () => admit({ voters: ["node1", "node2"] }) },
 ])("a join does not set two-node: $name", async ({ join }) => {

@@ -39,7 +39,7 @@ test("of simultaneous joins, those after the third node take turns", async () =>
   expect(await joinAll("n4", "n5")).toEqual(["entered", "n4"]);
 });
 
-test("neither a resumed join nor an older command waits", async () => {
+test("neither a resumed join nor a caller without `mayWait` waits", async () => {
   const { join } = cluster(THREE);
   expect([await join("n4"), await join("n5", false), await join("n4")]).toEqual(
     Array(3).fill("entered"),

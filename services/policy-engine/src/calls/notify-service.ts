@@ -3,7 +3,7 @@
  * (undeliverable events) and silences (muted periods).
  */
 import { randomUUID } from "node:crypto";
-import { type DeadLetter, type Replica, documentsRefusal } from "@quorate/replica";
+import type { DeadLetter, Replica } from "@quorate/replica";
 import type { Engine, MissingRecipient, EventSubscriptions } from "@quorate/policy-engine";
 import {
   type NodeName,
@@ -130,11 +130,6 @@ export function createNotifyService(parts: NotifyServiceParts): {
     throw new QuorateError("QUORATE_NOT_FOUND", message);
   }
 
-  function demandLevel(): void {
-    const refused = documentsRefusal(engine.replica);
-    if (refused !== null) throw new QuorateError("QUORATE_UNSAFE", refused);
-  }
-
   async function silence(
     request: SilenceRecipientsRequestProto,
   ): Promise<SilenceRecipientsResponseProto> {
@@ -142,7 +137,6 @@ export function createNotifyService(parts: NotifyServiceParts): {
     if (forMs < 1 || forMs > SILENCE_MS_MAX) {
       throw new QuorateError("QUORATE_USAGE", "a silence must last between 1 ms and 30 days");
     }
-    demandLevel();
     demandKnown(recipients(), request.recipients);
     const fromMs = clock.wallMs();
     const untilMs = fromMs + forMs;
@@ -198,7 +192,6 @@ export function createNotifyService(parts: NotifyServiceParts): {
   const implementation: NotifyServiceServer = {
     listRecipients: rpcHandler(list, log),
     testRecipient: rpcHandler((request: TestRecipientRequestProto) => {
-      demandLevel();
       demandKnown(recipients(), [request.recipient]);
       return test(request);
     }, log),

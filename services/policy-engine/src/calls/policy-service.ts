@@ -150,7 +150,7 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
       finishUpgradeCall({ engine, askGateway, newId: randomUUID, requests, clock }),
       log,
     ),
-    raiseAlarm: rpcHandler(alarmCall({ cluster: config.cluster, engine, requests, clock }), log),
+    raiseAlarm: rpcHandler(alarmCall({ cluster: config.cluster, requests, clock }), log),
     ...decisionCalls({
       callerOf,
       agentSecrets: options.agentSecrets,

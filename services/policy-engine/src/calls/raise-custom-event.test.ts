@@ -1,18 +1,13 @@
 import type { RequestCommand } from "@quorate/policy-engine";
-import { DOCUMENTS_LEVEL } from "@quorate/core";
 import { type RaiseAlarmRequestProto, eventSeverityToProto } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { alarmCall } from "./raise-custom-event.ts";
 
 /** Raises an alarm. Returns the event type written to the log, or the error. */
-async function raised(
-  given: Partial<RaiseAlarmRequestProto>,
-  featureLevel = DOCUMENTS_LEVEL,
-): Promise<string> {
+async function raised(given: Partial<RaiseAlarmRequestProto>): Promise<string> {
   const asked: RequestCommand[] = [];
   const call = alarmCall({
     cluster: "c",
-    engine: { replica: { featureLevel } },
     clock: { wallMs: () => 1_000 },
     requests: {
       async submit(make) {
@@ -70,11 +65,8 @@ test.each<{ name: string; given: Partial<RaiseAlarmRequestProto>; want: string |
   },
 ])("raising an alarm: $name", async ({ given, want }) => expect(await raised(given)).toMatch(want));
 
-test("does not record a dead letter for a notifier event at an older feature level", async () => {
+test("records a dead letter for a notifier event", async () => {
   const data = new Map([...sink, ["type", "notifier.delivery-failing"]]);
   const given = { type: "notifier.dead-letter", data };
-  expect([await raised(given), await raised(given, DOCUMENTS_LEVEL - 1)]).toEqual([
-    "notifier.dead-letter",
-    "",
-  ]);
+  expect(await raised(given)).toBe("notifier.dead-letter");
 });

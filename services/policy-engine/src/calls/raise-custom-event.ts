@@ -2,9 +2,8 @@
  * Handles `quorate alarm`, which raises a custom event. The event is validated first, to make sure
  * that it can be delivered.
  */
-import type { Replica } from "@quorate/replica";
 import type { RequestCommand } from "@quorate/policy-engine";
-import { DOCUMENTS_LEVEL, QuorateError, alarmTypeError, isReservedEventType } from "@quorate/core";
+import { QuorateError, alarmTypeError, isReservedEventType } from "@quorate/core";
 import type { Clock } from "@quorate/runtime";
 import {
   type RaiseAlarmRequestProto,
@@ -15,7 +14,6 @@ import type { Requests } from "./submit-to-log.ts";
 
 export interface AlarmCallParts {
   readonly cluster: string;
-  readonly engine: { readonly replica: Pick<Replica, "featureLevel"> };
   readonly requests: Pick<Requests, "submit">;
   readonly clock: Pick<Clock, "wallMs">;
 }
@@ -31,7 +29,7 @@ const EVENT_BYTES_MAX = 256 * 1_024;
 export function alarmCall(
   parts: AlarmCallParts,
 ): (request: RaiseAlarmRequestProto) => Promise<Record<string, never>> {
-  const { cluster, engine, requests, clock } = parts;
+  const { cluster, requests, clock } = parts;
   return async ({ type, severity, node, resource, message, data }) => {
     const event = {
       type,
@@ -44,10 +42,6 @@ export function alarmCall(
     };
     const flaw = findError(event, cluster);
     if (flaw !== null) throw new QuorateError("QUORATE_USAGE", `no alarm was raised: ${flaw}`);
-    // Drop the notifier's report of an undeliverable event (dead letter) while any node is older
-    // than 0.3.0. Such a node would try to deliver the report, and would raise another report if
-    // that delivery failed too.
-    if (isNotifierDeadLetter(event) && engine.replica.featureLevel < DOCUMENTS_LEVEL) return {};
     await requests.submit((requestId) => ({ kind: "alarm", requestId, ...event }));
     return {};
   };
@@ -72,8 +66,4 @@ function isOfNotifier({ type, data }: Pick<AlarmCommand, "type" | "data">): bool
   return (
     /^notifier\.[a-z-]+$/.test(type) && data["sink"] !== undefined && isReservedEventType(type)
   );
-}
-
-function isNotifierDeadLetter({ type, data }: Pick<AlarmCommand, "type" | "data">): boolean {
-  return type === "notifier.dead-letter" && data["type"]?.startsWith("notifier.") === true;
 }

@@ -42,7 +42,7 @@ export function createDocumentService(parts: DocumentServiceParts): {
   async function put(request: PutDocumentRequestProto): Promise<PutDocumentResponseProto> {
     if (request.name === SETTLED_REVISION_DOCUMENT)
       throw new QuorateError("QUORATE_UNSAFE", `only the cluster may write "${request.name}"`);
-    if (request.name === SINKS_DOCUMENT) checkSinksText(request.text, engine.replica.featureLevel);
+    if (request.name === SINKS_DOCUMENT) checkSinksText(request.text);
     await submitDocument(parts, request);
     return { version: engine.replica.documents.get(request.name)?.version ?? 0 };
   }

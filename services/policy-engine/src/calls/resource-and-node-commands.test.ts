@@ -1,6 +1,7 @@
 /** Tests the effect of OperateService calls on the CIB, and which roles may make them. */
 import type { Caller } from "@quorate/access";
 import { type Cib, applyOperation, movesInForce, parseCib, serializeXml } from "@quorate/cib";
+import { LOWEST_LEVEL } from "@quorate/core";
 import type { Engine, RequestCommand } from "@quorate/policy-engine";
 import { silentLogger } from "@quorate/runtime";
 import { injectOperation } from "@quorate/scheduler";
@@ -20,7 +21,7 @@ const TEXT = `<cib admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"><co
   <constraints/><acls>${ROLES.join("")}</acls></configuration>
   <status><node_state id="1" uname="n1" ${STATE}/><node_state id="2" uname="n2" ${STATE}/></status></cib>`;
 
-let replica: { cib: Cib; featureLevel: number; nodes: Map<string, object> };
+let replica: { cib: Cib; featureLevel: number; lastChange: object; nodes: Map<string, object> };
 let attributes: RequestCommand[];
 let caller: Caller;
 
@@ -34,7 +35,7 @@ beforeEach(() => {
     ["n1", {}],
     ["n2", {}],
   ]);
-  replica = { cib: injected.value.cib, featureLevel: 2, nodes };
+  replica = { cib: injected.value.cib, featureLevel: LOWEST_LEVEL, lastChange: { atMs: 0 }, nodes };
   attributes = [];
   caller = { kind: "local" };
 });

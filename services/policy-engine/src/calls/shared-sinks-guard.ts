@@ -1,11 +1,5 @@
 /** Protects the document with the cluster-wide recipients, which holds their secrets. */
-import {
-  QuorateError,
-  SHARED_SINKS_LEVEL,
-  maskedSink,
-  parseSharedSinks,
-  sharedSinksText,
-} from "@quorate/core";
+import { QuorateError, maskedSink, parseSharedSinks, sharedSinksText } from "@quorate/core";
 import { usableSink } from "@quorate/setup";
 
 const SINKS_MAX = 64;
@@ -15,13 +9,7 @@ export function maskedSinksText(text: string): string {
 }
 
 /** @throws QuorateError if the cluster may not store this text. */
-export function checkSinksText(text: string, featureLevel: number): void {
-  if (featureLevel < SHARED_SINKS_LEVEL) {
-    const message =
-      "nodes of an older version would ignore a cluster-wide recipient: upgrade all nodes, " +
-      "then run `quorate upgrade finish`";
-    throw new QuorateError("QUORATE_UNSAFE", message);
-  }
+export function checkSinksText(text: string): void {
   const sinks = parseSharedSinks(text);
   const names = new Set(sinks?.map(({ settings }) => settings.name));
   if (sinks === null || names.size < sinks.length || sinks.length > SINKS_MAX) {

@@ -1,4 +1,5 @@
 import { parseCib } from "@quorate/cib";
+import { LOWEST_LEVEL } from "@quorate/core";
 import { applyCommand, createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
 import { finishUpgradeCall } from "./finish-upgrade-call.ts";
@@ -48,7 +49,7 @@ test("a server that an older node may have started after the first record is not
 });
 
 test("a renamed server keeps its record", async () => {
-  const { check, record, edit } = clusterAt(7);
+  const { check, record, edit } = clusterAt(LOWEST_LEVEL);
   await record(found("old", "1"));
   edit(CIB.replace('"old"', '"renamed"'));
   expect(await check(found("renamed"))).toMatchObject({ ok: false });
@@ -56,7 +57,7 @@ test("a renamed server keeps its record", async () => {
 });
 
 test("concurrent records are all kept, and the first one of a server wins", async () => {
-  const { record } = clusterAt(6);
+  const { record } = clusterAt(LOWEST_LEVEL);
   const answers = await Promise.all(
     [found("a", "1"), found("b", "2"), found("a", "3")].map(record),
   );
@@ -64,7 +65,7 @@ test("concurrent records are all kept, and the first one of a server wins", asyn
 });
 
 test("only the leader's answer makes a server new; a known space needs no quorum", async () => {
-  const { check, record, requests } = clusterAt(7);
+  const { check, record, requests } = clusterAt(LOWEST_LEVEL);
   await record(found("a", "1"));
   requests.ask = () => Promise.reject(new Error("no quorum"));
   expect(await check(found("a", "1"))).toMatchObject({ value: "known" });

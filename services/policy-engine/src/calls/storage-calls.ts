@@ -1,5 +1,11 @@
 /** Answers the PVFS2 agent's questions about its storage and its server: deploy/ocf/lib/pvfs2. */
-import { type Result, isQuorateError, ok } from "@quorate/core";
+import {
+  LOWEST_LEVEL,
+  STORAGE_RECORDS_LEVEL,
+  type Result,
+  isQuorateError,
+  ok,
+} from "@quorate/core";
 import {
   type FoundStorage,
   STORAGE_DOCUMENT,
@@ -13,7 +19,6 @@ import {
   twinsOf,
   withStorageRecord,
 } from "@quorate/pvfs2";
-import { documentsRefusal } from "@quorate/replica";
 import { type DocumentWriterParts, submitDocument } from "./document-changes.ts";
 import type { Requests } from "./submit-to-log.ts";
 
@@ -35,8 +40,12 @@ export function createStorageCalls(
   parts: DocumentWriterParts & { readonly requests: Requests },
 ): StorageCalls {
   const { engine, requests } = parts;
-  const records = (): StorageRecords =>
-    storageRecords(engine.replica.documents.get(STORAGE_DOCUMENT)?.text, engine.replica);
+  function records(): StorageRecords {
+    const { cib, documents, featureLevel } = engine.replica;
+    // Until the store is migrated, a server without a record may well have a storage space
+    const fallback = featureLevel < LOWEST_LEVEL ? UNIDENTIFIED : undefined;
+    return storageRecords(documents.get(STORAGE_DOCUMENT)?.text, cib, fallback);
+  }
   const judge = (found: FoundStorage): Answer => judgeStorage(records(), found, engine.replica.cib);
   return {
     mounts: (resource) => mountPointsOf(engine.replica.cib, resource),
@@ -55,7 +64,7 @@ export function createStorageCalls(
       for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
         const answer = judge(found);
         if (!answer.ok || records().get(resource) === id) return answer;
-        if (documentsRefusal(engine.replica) !== null) return ok("existing");
+        if (engine.replica.featureLevel < LOWEST_LEVEL) return ok("existing");
         await submitDocument(parts, {
           name: STORAGE_DOCUMENT,
           expected: engine.replica.documents.get(STORAGE_DOCUMENT)?.version ?? 0,
@@ -76,7 +85,8 @@ export async function recordExistingServers(
 ): Promise<void> {
   const { cib, documents } = parts.engine.replica;
   const { version: expected = 0, text: old = "" } = documents.get(STORAGE_DOCUMENT) ?? {};
-  const text = storageText(storageRecords(old, { cib, featureLevel }));
+  const fallback = featureLevel < STORAGE_RECORDS_LEVEL ? UNIDENTIFIED : undefined;
+  const text = storageText(storageRecords(old, cib, fallback));
   // An agent's concurrent record includes the same servers
   if (text !== old)
     await submitDocument(parts, { name: STORAGE_DOCUMENT, expected, text, by }).catch(

@@ -17,8 +17,7 @@ export interface NotifyTestParts {
 const WAIT_MS = 60_000;
 
 /**
- * Creates the handler for test notifications. The caller must first check that the recipient exists
- * and that the cluster's feature level allows the call.
+ * Creates the handler for test notifications. The caller must first check that the recipient exists.
  */
 export function notifyTest(
   parts: NotifyTestParts,

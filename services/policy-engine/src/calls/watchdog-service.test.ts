@@ -2,6 +2,7 @@
  * Tests the answer that the watchdog daemon gets, and that the daemon's reset timeout is recorded.
  */
 import { emptyCib } from "@quorate/cib";
+import { LOWEST_LEVEL } from "@quorate/core";
 import type { Engine, EngineInput } from "@quorate/policy-engine";
 import { applyCommand, createReplica } from "@quorate/replica";
 import { silentLogger } from "@quorate/runtime";
@@ -52,14 +53,11 @@ test("answers after a quorum read, and writes the watchdog's timeout to the log"
   expect(posted).toEqual([{ kind: "request", requestId, command }]);
 });
 
-test.each([
-  { featureLevel: 4, want: [] },
-  { featureLevel: 5, want: ["20000ms/a1 sbd=12000ms/1"] },
-])("at feature level $featureLevel, a notice with SBD is recorded as $want", async (given) => {
+test("a notice with SBD is recorded", async () => {
   const replica = createReplica(["a"], emptyCib());
   const members = [{ node: "a", bootId: "a1" }];
   const outcome = applyCommand(replica, 1, { kind: "view", atMs: 1, dc: "a", members, gone: [] });
-  replica.featureLevel = given.featureLevel;
+  replica.featureLevel = LOWEST_LEVEL;
   const values: unknown[] = [];
   const problems: (string | null)[] = [];
   const { implementation } = createWatchdogService({
@@ -84,8 +82,7 @@ test.each([
     type Call = Parameters<typeof implementation.mayLive>[0];
     implementation.mayLive(call as Call, (_error, response) => resolve(response));
   });
-  expect([values, problems]).toEqual([given.want, ["/a cannot be read"]]);
-  const wanted = given.featureLevel === 5 ? [true, "12000ms/1"] : [undefined, undefined];
-  expect([answer?.acceptsSbd, answer?.announcedSbd]).toEqual(wanted);
+  expect([values, problems]).toEqual([["20000ms/a1 sbd=12000ms/1"], ["/a cannot be read"]]);
+  expect([answer?.acceptsSbd, answer?.announcedSbd]).toEqual([true, "12000ms/1"]);
   expect(answer?.bootIds).toEqual(["a1"]);
 });

@@ -8,7 +8,7 @@ import {
   replaceOperation,
   serializeXml,
 } from "@quorate/cib";
-import { CIB_HISTORY_LEVEL, QuorateError } from "@quorate/core";
+import { QuorateError } from "@quorate/core";
 import { isSameEpoch } from "@quorate/replica";
 import { type RpcService, rpcHandler } from "@quorate/runtime";
 import {
@@ -69,7 +69,7 @@ export function createHistoryService(parts: HistoryServiceParts): RpcService {
       });
     });
     const nextPage = revisions.length < older.length ? revisions.at(-1)?.index : null;
-    return { revisions, nextPage, current, isRecording: replica.featureLevel >= CIB_HISTORY_LEVEL };
+    return { revisions, nextPage, current, isRecording: true };
   }
 
   async function getVersion(

@@ -62,7 +62,6 @@ const STATUS = fakeClusterStatus({
   node: "n1",
   dc: "n1",
   votes: { present: 2, expected: 3, needed: 2 },
-  featureLevel: 4,
   replicaLags: [
     { primitive: "pg", node: "n2", unit: "bytes", amount: 1_200 },
     { primitive: "maria", node: "n2", unit: "transactions", amount: 7 },

@@ -2,7 +2,7 @@
 import type { ClusterEvent, WallMs } from "@quorate/core";
 import type { RecipientReport } from "@quorate/notifier";
 import type { DeviceCheckRecord } from "@quorate/fencing-gateway";
-import { conditionsOf, distinct, verdictOf } from "@quorate/health";
+import { distinct, verdictOf } from "@quorate/health";
 import type { PeerReport } from "@quorate/membership";
 import { configuredId } from "@quorate/replica";
 import type { ClusterStatus, Readiness, ResourceStatus } from "@quorate/wire";
@@ -41,7 +41,7 @@ export function quorateMetrics(source: QuorateSource): readonly MetricFamily[] {
     gauge(
       "quorate_problems",
       "Open problems of the cluster; always 1",
-      (status.problems ?? []).map(({ kind, severity, node, resource }) => [
+      status.problems.map(({ kind, severity, node, resource }) => [
         { kind, severity, node: node ?? "", resource: resource ?? "" },
         1,
       ]),
@@ -69,7 +69,7 @@ export function readinessMetrics(readiness: Readiness | null): readonly MetricFa
 }
 
 export function healthMetrics(status: ClusterStatus): readonly MetricFamily[] {
-  const conditions = conditionsOf(status);
+  const { conditions } = status;
   const level = { ok: 0, warning: 1, critical: 2 }[verdictOf(conditions)];
   return [
     gauge("quorate_health", "Verdict of this node: 0 OK, 1 warning, 2 critical", [[{}, level]]),

@@ -3,7 +3,7 @@
  * peers, and the executor, which the policy-engine calls directly while there is no quorum.
  */
 import type { EngineInput, ProxyHeartbeats } from "@quorate/policy-engine";
-import { type NodeName, type Timers, reasonOf } from "@quorate/core";
+import { type NodeName, reasonOf } from "@quorate/core";
 import type { LocalRequest } from "@quorate/executor";
 import type { MembershipReport } from "@quorate/membership";
 import {
@@ -28,7 +28,6 @@ import {
   operationResultFromProto,
   partToProto,
 } from "@quorate/wire";
-import { RepeatEnds } from "./repeat-ends.ts";
 
 export interface LocalServices {
   start(): void;
@@ -49,7 +48,6 @@ const PROGRESS_MS = 500;
 export interface LocalServicesOptions {
   readonly config: QuorateConfig;
   readonly log: Logger;
-  readonly timers: Pick<Timers, "after">;
   readonly proxy: ProxyHeartbeats;
   readonly liveness: LivenessLink;
   /** Called before the report is posted to the engine. */
@@ -66,7 +64,6 @@ export interface LocalServicesOptions {
 export function createLocalServices({
   config,
   log,
-  timers,
   proxy,
   liveness,
   onReport: notifyReport,
@@ -82,7 +79,6 @@ export function createLocalServices({
     ExecutorServiceClient,
     serviceAddress(config.paths.run, "executor"),
   );
-  const repeatEnds = new RepeatEnds(timers, () => post({ kind: "localRepeatEnd" }));
   const closers: (() => void)[] = [];
   let members: readonly NodeName[] = [];
   let peers: MembershipReport["peers"] = [];
@@ -137,11 +133,10 @@ export function createLocalServices({
     const results = followStream<WatchResultsResponseProto>({
       open: () => executor.watchResults({ wantsRepeatEnd: true }),
       onMessage: ({ result, isRepeatEnd }) => {
-        if (isRepeatEnd) repeatEnds.onAnnouncement();
+        if (isRepeatEnd) post({ kind: "localRepeatEnd" });
         else if (result !== undefined)
           post({ kind: "localResult", result: operationResultFromProto(result) });
       },
-      onState: (state) => repeatEnds.onStreamState(state),
       retryMs: RETRY_MS,
     });
     closers.push(
@@ -160,9 +155,7 @@ export function createLocalServices({
     },
     executeLocal(request) {
       const message = { request: executorRequestToProto(request) };
-      const send = (): Promise<unknown> => unaryCall(executor, "submit", message, CALL_TIMEOUT_MS);
-      const isRepeat = request.kind === "repeatResults";
-      logFailure(request.kind, isRepeat ? repeatEnds.request(send) : send());
+      logFailure(request.kind, unaryCall(executor, "submit", message, CALL_TIMEOUT_MS));
     },
     listOperations: (query) => unaryCall(executor, "listOperations", query, LIST_TIMEOUT_MS),
     close() {

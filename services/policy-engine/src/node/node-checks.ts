@@ -179,6 +179,8 @@ const NO_NEEDS: PreflightNeeds = {
   nodes: [],
   agents: [],
   fenceAgents: [],
+  fenceDevices: [],
+  alertAgents: [],
   devices: [],
   volumeGroups: [],
   drbd: [],

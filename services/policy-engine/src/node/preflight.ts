@@ -102,15 +102,11 @@ const CLOCK_QUESTIONS = 3;
  * that deadline may take a few more seconds.
  */
 const FACTS_TIMEOUT_MS = Math.max(GATHER_MS + 15_000, CHECK_MS_MAX + 5_000);
-/** Releases up to 0.4.0 keep no result, so the asking node reuses their answer for this long. */
-const OLD_ANSWER_MS = 900_000;
 
 export function createPreflight(parts: PreflightParts): Preflight {
   const { config, live, engine, clock, log } = parts;
   const version = programVersion();
   let inProgress: Promise<NodeFacts> | null = null;
-
-  const oldAnswers = new Map<NodeName, { readonly atMs: number; readonly facts: string }>();
 
   function needs(): PreflightNeeds {
     return preflightNeeds(engine.replica.cib, members().map(nodeNeed));
@@ -127,13 +123,8 @@ export function createPreflight(parts: PreflightParts): Preflight {
   ): Promise<Omit<NodeCheckAnswer, keyof NodeNeed>> {
     if (node === config.node)
       return { facts: JSON.stringify(await parts.nodeChecks.facts({ isFresh })), aheadMs: 0 };
-    const old = oldAnswers.get(node);
-    if (!isFresh && old !== undefined && clock.nowMs() - old.atMs < OLD_ANSWER_MS)
-      return { facts: old.facts, aheadMs: 0 };
     const question = { ...ALL, facts: true, nodeCheck: true, cached: !isFresh };
-    const { facts = null, wallMs, isNodeCheck } = await ask(node, question, FACTS_TIMEOUT_MS);
-    if (isNodeCheck || facts === null) oldAnswers.delete(node);
-    else oldAnswers.set(node, { atMs: clock.nowMs(), facts });
+    const { facts = null, wallMs } = await ask(node, question, FACTS_TIMEOUT_MS);
     return { facts, aheadMs: wallMs - clock.wallMs() };
   }
 
@@ -241,9 +232,7 @@ export function createPreflight(parts: PreflightParts): Preflight {
 
   function silenceOf(node: NodeName): string {
     const peer = engine.report?.peers.find((one) => one.node === node);
-    return peer?.state === "alive"
-      ? "its policy-engine does not answer, or has an older version"
-      : "it is unreachable";
+    return peer?.state === "alive" ? "its policy-engine does not answer" : "it is unreachable";
   }
 
   return {
@@ -267,8 +256,8 @@ export function createPreflight(parts: PreflightParts): Preflight {
       const added: NodeReport[] =
         newcomer === undefined ? [] : [{ node: newcomer.facts.node, ...newcomer, silence: "" }];
       const needed = needs();
-      const { cib, featureLevel } = engine.replica;
-      const gaps = twoNodeGaps({ cib, featureLevel, nodes: needed.nodes });
+      const { cib } = engine.replica;
+      const gaps = twoNodeGaps({ cib, nodes: needed.nodes });
       const rows = evaluatePreflight({
         needs: needed,
         nodes: [...reports, ...added],

@@ -217,7 +217,6 @@ beforeAll(async () => {
   const localServices = createLocalServices({
     config,
     log: silentLogger,
-    timers: { after: () => () => {} },
     proxy: proxy,
     liveness,
     onReport: () => {},

@@ -39,7 +39,6 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
   const localServices = createLocalServices({
     config,
     log,
-    timers: systemTimers(clock),
     proxy: startProxyHeartbeats({
       config,
       bus: { publish: (subject, payload) => nodePort.fallbackRoutes.broadcast(subject, payload) },

@@ -19,7 +19,6 @@ import { resign } from "../leader/resign.ts";
 import { createRequests } from "../calls/submit-to-log.ts";
 import { tasksOfThisMachine } from "../rolling/rolling-ports.ts";
 import { createSchedulerClient } from "../scheduler/scheduler-client.ts";
-import { missingPartsOf } from "../node/missing-parts.ts";
 import { startNodeChecks } from "./start-node-checks.ts";
 import { createClusterCopyCheck, createCopyReader } from "./start-replication-checks.ts";
 import { CLUSTER, updateReadiness } from "../status/readiness-status.ts";
@@ -111,9 +110,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
         return { $case, value: await localServices.listOperations(value) };
       if ($case === "dcWork") return { $case, value: dcWorkToProto(engine.dcWork) };
       if ($case === "replication") return { $case, value: JSON.stringify(await readCopies()) };
-      if ($case === "rebootCheck") return { $case, value: await machineTasks.whyUnfit(value) };
-      const facts = await nodeChecks.facts({ isFresh: value.thorough });
-      return { $case, value: missingPartsOf(facts, value.needs) };
+      return { $case, value: await machineTasks.whyUnfit(value) };
     },
     fallbackRoutes,
     subjects,

@@ -2,7 +2,7 @@
 import { parseCib } from "@quorate/cib";
 import { type Command, applyCommand } from "@quorate/replica";
 import { type DiskStall, Engine, type TwoNodeStatus } from "@quorate/policy-engine";
-import { runAtOnce, FEATURE_LEVEL, type Problem } from "@quorate/core";
+import { LOWEST_LEVEL, runAtOnce, FEATURE_LEVEL, type Problem } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import { type MachineFacts, fromOlderProblem } from "@quorate/health";
 import type { PeerReport } from "@quorate/membership";
@@ -242,9 +242,9 @@ const states = (given: Given): string[] =>
 
 test("shows the version of each reachable node", () => {
   const peers = [peer("b", { version: "1.0.0" }), peer("c")];
-  const { nodes, featureLevel, featureLevelKnown } = statusWith({ peers });
+  const { nodes, featureLevelKnown } = statusWith({ peers });
   expect(nodes.map(({ version }) => version)).toEqual(["2.0.0", "1.0.0", undefined]);
-  expect([featureLevel, featureLevelKnown]).toEqual([1, FEATURE_LEVEL]);
+  expect(featureLevelKnown).toBe(FEATURE_LEVEL);
   const lost = statusWith({ peers: [peer("b", { ...SILENT, version: "1.0.0" }), peer("c")] });
   expect(lost.nodes[1]).not.toHaveProperty("version");
 });
@@ -393,17 +393,16 @@ test("without quorum the status says how long this node still waits", () => {
 });
 
 test.each([
-  { level: 6, reason: "silent on nats for 9000 ms", silentMs: 9_000 },
-  { level: 7, reason: "in any wording", silentMs: 9_000 },
+  { reason: "in any wording", silentMs: 9_000 },
   // The DC has never had a heartbeat, so it has measured no silence
-  { level: 7, reason: "silent on nats" },
+  { reason: "silent on nats" },
 ])(
-  "level $level: a lost node that is reachable again is not called silent",
-  ({ level, reason, ...silence }) => {
+  "$reason: a lost node that is reachable again is not called silent",
+  ({ reason, ...silence }) => {
     const members = ["a", "b"].map((node) => ({ node, bootId: `${node}1` }));
     const gone = [{ node: "c", how: "lost", reason, ...silence }] as const;
     const more: Command[] = [
-      { kind: "featureLevel", atMs: 2, requestId: "level", by: "root", level },
+      { kind: "featureLevel", atMs: 2, requestId: "level", by: "root", level: LOWEST_LEVEL },
       { kind: "view", atMs: 3, dc: "a", members, gone },
     ];
     const reasonWith = (c: PeerReport) =>

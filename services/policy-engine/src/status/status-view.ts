@@ -116,6 +116,9 @@ export function briefStatus(
     pendingFencing: [],
     warnings: [],
     pendingNodes: [],
+    problems: [],
+    conditions: [],
+    notes: [],
   };
 }
 

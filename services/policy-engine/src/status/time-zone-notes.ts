@@ -1,21 +1,8 @@
 /** Notes in the status that rules are read in a zone that an administrator may not expect. */
-import {
-  TIME_ZONE,
-  abbreviatedZoneWarnings,
-  clusterValue,
-  isTimeZone,
-  isUtc,
-  timeZoneWarnings,
-} from "@quorate/cib";
-import { TIME_ZONE_LEVEL } from "@quorate/core";
+import { abbreviatedZoneWarnings, isTimeZone, isUtc, timeZoneWarnings } from "@quorate/cib";
 import type { Replica } from "@quorate/replica";
 
-export function timeZoneNotes({
-  cib,
-  featureLevel,
-}: Pick<Replica, "cib" | "featureLevel">): string[] {
-  if (featureLevel < TIME_ZONE_LEVEL && clusterValue(cib, TIME_ZONE) !== null)
-    return [`${TIME_ZONE} has no effect until you run \`quorate upgrade finish\`; rules use UTC`];
+export function timeZoneNotes({ cib }: Pick<Replica, "cib">): string[] {
   const issues = [...timeZoneWarnings(cib.root, machineZone), ...abbreviatedZoneWarnings(cib.root)];
   return issues.map(({ message }) => message);
 }

@@ -19,7 +19,7 @@ export function twoNodesStatus({ engine, node, witnesses }: TwoNodesSource): Two
   const peer = members.find((name) => name !== node);
   if (peer === undefined || !members.includes(node) || replica.view.id === 0) return null;
   const nodes = members.map((name) => ({ name, isWitness: witnesses.includes(name) }));
-  const gaps = twoNodeGaps({ cib: replica.cib, featureLevel: replica.featureLevel, nodes });
+  const gaps = twoNodeGaps({ cib: replica.cib, nodes });
   if (gaps === null) return null;
   const { phase, message, leftMs } = engine.twoNodes ?? OFF;
   const isUnprotected = phase === "ready" && gaps.some(preventsFailover);

@@ -23,7 +23,7 @@ beforeAll(async () => void (cluster = await startSimulatedCluster()));
 afterAll(() => cluster.stop());
 beforeEach(() => {
   vi.restoreAllMocks();
-  Object.assign(cluster, { featureLevel: 8, role: "administrator" });
+  cluster.role = "administrator";
   cluster.load(SERVICES);
 });
 
@@ -74,9 +74,7 @@ describe("apply", () => {
     expect(await refused(107, RESIZED)).toMatch(/restart web on \w+ when the maintenance ends/);
   });
 
-  test.each([7, 8])("needs both flags for a middle member at level %i", async (level) => {
-    cluster.featureLevel = level;
-    cluster.load(SERVICES);
+  test("needs both flags for a middle member", async () => {
     expect(await refused(107, WITHOUT_WEB, "--allow-restart")).toMatch(/primitive web.*--prune/);
     expect(await refused(107, WITHOUT_WEB, "--prune")).toMatch(/would stop ip/);
     await exits(0, apply(WITHOUT_WEB, "--prune --allow-restart"));

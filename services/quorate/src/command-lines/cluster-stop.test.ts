@@ -20,7 +20,6 @@ function status(nodes: readonly object[] = [], more: object = {}): ClusterStatus
   const online = { online: true, state: "online", shutdown: false, unclean: false, pending: false };
   const usual = { ...online, bootId: "b", attributes: {}, resourceCount: 0, links };
   return fakeClusterStatus({
-    featureLevel: 6,
     votes: { present: 3, expected: 3, needed: 2 },
     view: { id: 5, members: NAMES },
     nodes: NAMES.map((name, at) => ({ ...usual, name, ...nodes[at] })),
@@ -103,7 +102,6 @@ test("cluster stop succeeds if another node made the request at the same moment"
 
 test.each([
   { now: withDb({ unmanaged: true }), says: "may not stop db: unmanaged" },
-  { now: status([], { featureLevel: 5 }), says: "quorate upgrade finish" },
   { now: status([{}, OFF, OFF], { haveQuorum: false, dc: null }), says: "Power on node2, node3" },
 ])("cluster stop changes nothing: $says", async ({ now, says }) => {
   answers = [now];

@@ -13,7 +13,7 @@ let cluster: SimulatedCluster;
 beforeAll(async () => void (cluster = await startSimulatedCluster()));
 afterAll(() => cluster.stop());
 beforeEach(() => {
-  Object.assign(cluster, { role: "administrator", isOld: false });
+  Object.assign(cluster, { role: "administrator", isBusy: false });
   cluster.load(SITE);
 });
 
@@ -38,7 +38,7 @@ async function interleaved(
   const client: SimulatedCluster["client"] = {
     ...cluster.client,
     async perform(request) {
-      if (!cluster.isOld) await beforeWrite();
+      if (!cluster.isBusy) await beforeWrite();
       return cluster.client.perform(request);
     },
     async cibApply(...given) {
@@ -88,7 +88,7 @@ describe.each(RESTARTS)("%s", (verb) => {
   });
 
   test("keeps a disable between its last read and its write", async () => {
-    Object.assign(cluster, { isOld: true, role: "operator" });
+    Object.assign(cluster, { isBusy: true, role: "operator" });
     await interleaved(`${verb} db`, "resource disable db");
     expect(cluster.nodesOf("db")).toEqual([]);
   });
@@ -102,8 +102,8 @@ describe.each(RESTARTS)("%s", (verb) => {
 
 test.each([false, true])(
   "a restart keeps a disable before its stop; old node: %s",
-  async (isOld) => {
-    cluster.isOld = isOld;
+  async (isBusy) => {
+    cluster.isBusy = isBusy;
     const { text } = await interleaved("resource restart db --wait 5", "resource disable db", 1);
     expect(text).toContain("another change has disabled db");
     expect(cluster.nodesOf("db")).toEqual([]);
@@ -133,7 +133,7 @@ test.each([
   ["resource delete dbs", "resource disable dbs"],
   ["configure delete dbs", "pcs resource disable dbs"],
 ])("%s keeps the effect of %s", async (line, other) => {
-  cluster.isOld = true;
+  cluster.isBusy = true;
   cluster.load("primitive db ocf:test:Service\nclone dbs db");
   expect(await interleaved(line, other)).toMatchObject({ code: 0 });
   expect(cluster.nodesOf("db")).toEqual([]);

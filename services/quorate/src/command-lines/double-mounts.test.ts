@@ -30,7 +30,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 beforeEach(() => {
-  Object.assign(cluster, { isOld: false, role: "administrator" });
+  Object.assign(cluster, { isBusy: false, role: "administrator" });
   cluster.load(SITE);
 });
 
@@ -59,7 +59,7 @@ async function warns(line: string, text = BOTH): Promise<void> {
 }
 
 describe.each(["node", "command"])("if the %s plans", (host) => {
-  beforeEach(() => void (cluster.isOld = host === "command"));
+  beforeEach(() => void (cluster.isBusy = host === "command"));
 
   test.each([
     ["resource update one device=/dev/lun2", BOTH],

@@ -29,7 +29,6 @@ async function run(line: string, { third = "n3", devices = DEVICES, answer }: Gi
   const result = { out: "", fenced: [] as string[], asked: [] as string[] };
   const client = {
     cibQuery: async () => ({ xml }),
-    status: async () => ({ featureLevel: 8 }),
     cibCheck: async () => {},
     async fenceNode({ node, action }: { node: string; action: string }) {
       result.fenced.push(`${action} ${node}`);

@@ -413,8 +413,8 @@ test.each(Array.from({ length: SEEDS }, (_, seed) => seed))("seed %i", async (se
   const expected = await resultOf(() => command(native));
   if (expected.refusal !== null) expect(expected.xml, about("")).toBe(untouched.xml);
 
-  cluster.isOld = true;
-  const planned = await resultOf(() => command(native)).finally(() => (cluster.isOld = false));
+  cluster.isBusy = true;
+  const planned = await resultOf(() => command(native)).finally(() => (cluster.isBusy = false));
   expect(planned, about("planned by the command")).toEqual(expected);
 
   let said = "";

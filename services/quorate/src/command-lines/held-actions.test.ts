@@ -1,6 +1,5 @@
 /** Tests what commands say when a disk may not stop under an unmanaged database. */
 import type { QuorateClient } from "@quorate/client";
-import { unknownCall } from "@quorate/fixtures/cli-environment";
 import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import { type SimulatedCluster, startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
 import { finding } from "@quorate/health";
@@ -18,12 +17,11 @@ const REMEDY = "quorate resource manage db";
 let cluster: SimulatedCluster;
 let attributes: Record<string, string>;
 let conditions: object[];
-let version: string;
 
 beforeAll(async () => void (cluster = await startSimulatedCluster()));
 afterAll(() => cluster.stop());
 beforeEach(async () => {
-  [attributes, conditions, version] = [{}, [], "0.7.0"];
+  [attributes, conditions] = [{}, []];
   cluster.load(SITE);
   expect((await run("resource unmanage db")).text).not.toContain("warning");
 });
@@ -31,7 +29,7 @@ beforeEach(async () => {
 const status: QuorateClient["status"] = async () => {
   const state = readState(cluster.cib(), Date.now());
   const shutdown = "shutdown" in attributes;
-  const nodes = state.nodes.map((one) => ({ ...one, attributes, shutdown, version, links: [] }));
+  const nodes = state.nodes.map((one) => ({ ...one, attributes, shutdown, links: [] }));
   const resources = state.resources.map((one) => {
     return {
       ...one,
@@ -102,11 +100,6 @@ colocation c inf: mirrors volumes\ncolocation d inf: mount mirrors:Promoted`);
   );
 });
 
-test("no hold is promised while an older release is the DC", async () => {
-  version = "0.6.0";
-  expect((await run("node standby elm")).text).toContain("does NOT hold");
-});
-
 test.each([
   ["why disk", 0],
   ["why db", 0],
@@ -174,13 +167,11 @@ test("an ordinary request does not inherit the mark of an interrupted one", asyn
   expect(Object.keys(attributes)).toEqual(["shutdown"]);
 });
 
-test("confirm-stopped needs a node, and one that knows the call", async () => {
+test("confirm-stopped needs a node", async () => {
   const sent: object[] = [];
   const confirmStopped = async (request: object): Promise<void> => void sent.push(request);
   const line = "resource confirm-stopped db --node elm";
   expect((await run("resource confirm-stopped db", { confirmStopped })).code).toBe(64);
   expect((await run(line, { confirmStopped })).code).toBe(0);
   expect(sent).toMatchObject([{ resource: "db", node: "elm" }]);
-  const text = expect.stringContaining("nothing was confirmed");
-  expect(await run(line, { confirmStopped: unknownCall })).toEqual({ code: 1, text });
 });

@@ -19,7 +19,7 @@ const by = "test";
 let cluster: SimulatedCluster;
 beforeAll(async () => void (cluster = await startSimulatedCluster()));
 beforeEach(() => {
-  Object.assign(cluster, { role: "administrator", isOld: false, hasLocalAgents: true });
+  Object.assign(cluster, { role: "administrator", isBusy: false, hasLocalAgents: true });
   cluster.load(CONFIGURATION);
 });
 afterEach(() => void vi.restoreAllMocks());

@@ -4,7 +4,7 @@
  */
 import type { QuorateClient } from "@quorate/client";
 import { type CliEnvironment, createCli } from "@quorate/cli";
-import { QuorateError } from "@quorate/core";
+import { FEATURE_LEVEL, QuorateError } from "@quorate/core";
 import { Command } from "commander";
 import { beforeEach, expect, test } from "vitest";
 import { addCommands } from "../commands/all-commands.ts";
@@ -40,7 +40,7 @@ beforeEach(() => {
 });
 
 const client: Partial<QuorateClient> = {
-  finishUpgrade: async () => 4,
+  finishUpgrade: async () => FEATURE_LEVEL,
   endSilences: async () => {},
   listRecipients: async () => [],
   listDeadLetters: async () => [],
@@ -91,7 +91,11 @@ test.each<JsonCase>([
   {
     line: "upgrade finish",
     exit: 0,
-    want: { cib: null, said: ["The cluster now has feature level 4"], featureLevel: 4 },
+    want: {
+      cib: null,
+      said: [`The cluster now has feature level ${FEATURE_LEVEL}`],
+      featureLevel: FEATURE_LEVEL,
+    },
   },
   {
     line: "notify silence --all --end",

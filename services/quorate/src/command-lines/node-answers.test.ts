@@ -1,7 +1,7 @@
-/** Commands use a node's typed calls, and print the same if the node is too old to have them. */
+/** Commands use a node's typed calls, and print the same if the node is too busy for them. */
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import { type RoleCluster, startRoleCluster } from "@quorate/fixtures/access-control-cluster";
-import { OLDER_NODE } from "@quorate/fixtures/older-node";
+import { BUSY_NODE } from "@quorate/fixtures/busy-node";
 
 let cluster: RoleCluster;
 beforeAll(async () => void (cluster = await startRoleCluster()));
@@ -23,7 +23,7 @@ test.each([
   expect(answer.code, answer.text).toBe(0);
   expect(answer.text).not.toBe("");
   expect(call).toHaveResolved();
-  call.mockImplementation(OLDER_NODE[method]);
+  call.mockImplementation(BUSY_NODE[method]);
   expect(await cluster.run("observer", ...line.split(" "))).toEqual(answer);
 });
 
@@ -31,11 +31,11 @@ test("a user who may read only a part of the CIB still gets an explanation", asy
   expect(await cluster.run("db-team", "why", "db")).toMatchObject({ code: 0 });
 });
 
-test.each(["current", "older"])("users are added and removed if the node is %s", async (age) => {
+test.each(["idle", "busy"])("users are added and removed if the node is %s", async (load) => {
   const client = cluster.client("administrator");
   const calls = ["putUser", "removeUser"].map((method) => {
     const call = vi.spyOn(client, method);
-    return age === "older" ? call.mockImplementation(OLDER_NODE[method]) : call;
+    return load === "busy" ? call.mockImplementation(BUSY_NODE[method]) : call;
   });
   const roles = async () => (await client.listUsers()).find(({ name }) => name === "ada")?.roles;
   await cluster.run("administrator", "user", "add", "ada", "--role", "operator");

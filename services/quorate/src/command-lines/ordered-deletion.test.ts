@@ -18,10 +18,10 @@ let cluster: SimulatedCluster;
 beforeAll(async () => void (cluster = await startSimulatedCluster()));
 afterAll(() => cluster.stop());
 
-function loadAt(featureLevel: number): void {
-  Object.assign(cluster, { featureLevel, isOld: false, role: "administrator", busyWith: () => [] });
+beforeEach(() => {
+  Object.assign(cluster, { isBusy: false, role: "administrator", busyWith: () => [] });
   cluster.load(SITE);
-}
+});
 
 const exists = (id: string): boolean => findResource(cluster.cib().root, id) !== null;
 const isAnyDisabled = (): boolean => /value="Stopped"/i.test(serializeCib(cluster.cib()));
@@ -42,23 +42,21 @@ async function throughConsole(): Promise<void> {
 const tiedBy = (statements: string): string =>
   SITE.replace("order first Mandatory: disk db", statements);
 
-describe.each([7, 8])("at feature level %i", (level) => {
-  beforeEach(() => loadAt(level));
-
+describe("a deletion", () => {
   test.each([
     { name: "the command", act: () => done("resource delete disk") },
-    { name: "the command on an older node", act: () => done("resource delete disk"), isOld: true },
+    { name: "the command on a busy node", act: () => done("resource delete disk"), isBusy: true },
     { name: "crmsh", act: () => done("crm configure delete disk") },
     { name: "the API", act: () => cluster.client.perform({ intents, by }) },
     { name: "the console", act: throughConsole },
   ])(
     "$name stops a dependent for the deletion, and lets it return",
-    async ({ act, isOld = false }) => {
-      cluster.isOld = isOld;
+    async ({ act, isBusy = false }) => {
+      cluster.isBusy = isBusy;
       await act();
       expect(cluster.steps().filter((step) => !step.includes("blocked"))).toEqual(
         // The steps are in CIB order, with deleted resources last
-        level === 8 && !isOld ? [IN_ORDER[1], IN_ORDER[0], IN_ORDER[2]] : IN_ORDER,
+        [IN_ORDER[1], IN_ORDER[0], IN_ORDER[2]],
       );
       expect(exists("disk")).toBe(false);
     },
@@ -165,34 +163,34 @@ describe.each([7, 8])("at feature level %i", (level) => {
     },
   );
 
-  test("the dry run of a pushed text shows the dependent's outage, if the cluster causes one", async () => {
+  test("the dry run of a pushed text shows the dependent's outage", async () => {
     const file = join(cluster.agents, "pushed.crm");
     const text = await done("configure show");
     writeFileSync(file, text.replaceAll(/^.*\bdisk\b.*\n/gm, ""));
     const steps = await done(`configure load push ${file} --dry-run`);
-    expect([/stop disk/.test(steps), /stop db[^]*start db/.test(steps)]).toEqual([
-      true,
-      level === 8,
-    ]);
+    expect(steps).toMatch(/stop disk/);
+    expect(steps).toMatch(/stop db[^]*start db/);
   });
 });
 
-describe("with steps, below feature level 8", () => {
-  beforeEach(() => loadAt(7));
+describe("with steps", () => {
+  const CLONED = "primitive disk ocf:test:Service\nclone disks disk";
 
   test("a start or probe that only the DC knows of holds the deletion, within the bound", async () => {
+    cluster.load(CLONED);
     await done("resource disable disk");
     cluster.busyWith = () => ["disk"];
-    const { code, text } = await cluster.run("resource delete disk --wait 0");
+    const { code, text } = await cluster.run("resource delete disks --wait 0");
     expect(text).toMatch(/nothing was deleted: after 0 s, disk has an unfinished action/);
-    expect([code, exists("disk")]).toEqual([124, true]);
+    expect([code, exists("disks")]).toEqual([124, true]);
     cluster.busyWith = () => ["db"];
-    await done("resource delete disk");
+    await done("resource delete disks");
   });
 
   test("an enable during the wait cancels the deletion", async () => {
+    cluster.load(CLONED);
     cluster.busyWith = () => ["disk"];
-    const deleting = cluster.run("resource delete disk");
+    const deleting = cluster.run("resource delete disks");
     await expect.poll(isAnyDisabled, { timeout: 30_000 }).toBe(true);
     await cluster.client.perform({
       intents: [metaIntent(["disk"], ["target-role", "Started"])],
@@ -200,10 +198,11 @@ describe("with steps, below feature level 8", () => {
       by,
     });
     expect(await deleting).toEqual({ code: 107, text: expect.stringContaining("enabled again") });
-    expect(cluster.nodesOf("disk")).toEqual(["oak"]);
+    expect(cluster.nodesOf("disk")).toEqual(["ash", "elm", "oak"]);
   });
 
   test("pcs deletes a stopped resource after its own actions, and waits for no others", async () => {
+    await done("property set stop-orphan-resources=false");
     await done("resource disable db");
     const answers = [["db", "disk"], ["db", "disk"], ["disk"]];
     cluster.busyWith = () => answers.shift() ?? [];
@@ -219,8 +218,6 @@ describe("with steps, below feature level 8", () => {
 });
 
 describe("with one write", () => {
-  beforeEach(() => loadAt(8));
-
   test("a wait that runs out leaves nothing disabled", async () => {
     cluster.busyWith = () => ["disk"];
     const { code, text } = await cluster.run("resource delete disk --wait 0");

@@ -29,7 +29,7 @@ let [out, errors, seen] = ["", "", 0];
 
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), "quorate-pcs-"));
-  const status = async () => ({ pendingFencing: [], resources: [], nodes: [], featureLevel: 5 });
+  const status = async () => ({ pendingFencing: [], resources: [], nodes: [], conditions: [] });
   cluster = inMemoryCluster({ status }, parseCib(CIB).value.cib, Date.now());
   [calls, seen] = [[], 0];
   await done("property set stonith-enabled=false");

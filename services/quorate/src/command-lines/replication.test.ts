@@ -1,6 +1,5 @@
 /** The commands that ask for a check of the replication before they act. */
 import { movesInForce } from "@quorate/cib";
-import { unknownCall } from "@quorate/fixtures/cli-environment";
 import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import {
   NODES,
@@ -16,7 +15,7 @@ let cluster: SimulatedCluster;
 
 beforeAll(async () => {
   cluster = await startSimulatedCluster();
-  const nodes = NODES.map((name) => ({ name, online: true, state: "online", version: "0.6.0" }));
+  const nodes = NODES.map((name) => ({ name, online: true, state: "online" }));
   const clone = { id: "dbs", nodes: NODES, promotable: true, pendingTask: null, children: [] };
   const status = { node: "ash", dc: "ash", nodes, resources: [clone], conditions: [] };
   cluster.client.status = async () => fakeClusterStatus({ ...status, atMs: Date.now() });
@@ -78,11 +77,10 @@ test("wait healthy does not rely on the recorded conditions", async () => {
   expect((await cluster.run(line)).code).toBe(0);
 });
 
-test("before a run, an older node and an older DC mean not checked", async () => {
-  cluster.client.replication = unknownCall;
+test("the copies that a run will wait for are named before it", async () => {
+  report({ elm: "stale" });
   const { text } = await cluster.run("rolling reboot --dry-run");
-  expect(text).toContain("The replication of db on elm is not checked: ash, which was asked");
-  expect(text).toContain("not checked during the run: the DC, ash,");
+  expect(text).toContain(STALE);
 });
 
 test("rebalance promotes no copy that lags", async () => {

@@ -3,7 +3,7 @@ import type { QuorateClient } from "@quorate/client";
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
-import { OLDER_NODE } from "@quorate/fixtures/older-node";
+import { BUSY_NODE } from "@quorate/fixtures/busy-node";
 import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import { twoNodesAdvice } from "../commands/bootstrap/two-nodes-advice.ts";
 import { runCli } from "../run-cli.ts";
@@ -26,7 +26,7 @@ beforeEach(() => {
 });
 
 const client = {
-  ...OLDER_NODE,
+  ...BUSY_NODE,
   async status() {
     const answer = answers.length > 1 ? answers.shift()! : answers[0]!;
     calls.push(answer.twoNodes?.phase ?? "none");
@@ -68,7 +68,6 @@ function statusIn(phase: string, { own, peer, gaps = [], ...rest }: Given = {}):
   const voters = phase === "learner" || phase === "sole-voter" ? 1 : 2;
   const message = `the message of ${phase}`;
   return fakeClusterStatus({
-    featureLevel: 5,
     timers: { deadTimeMs: 600, beatIntervalMs: 100, electionMs: 2_000 },
     votes: { present: voters, expected: voters, needed: voters },
     nodes: [
@@ -176,9 +175,8 @@ test("recover says what a waiting node may lose, and when it is not needed", asy
 
 test.each([
   { status: statusIn("ready"), want: /^(?!.*two-node|.*node2)/s },
-  { status: statusIn("off", { featureLevel: 4 }), want: /no effect yet.*quorate upgrade finish/ },
   { status: statusIn("ready", { gaps: [GAP] }), want: /warning: no device fences node2\. Add one/ },
-  { status: fakeClusterStatus({ featureLevel: 5 }), want: /only while the cluster has two nodes/ },
+  { status: fakeClusterStatus(), want: /only while the cluster has two nodes/ },
 ])("property set two-node=true warns if that is not enough: $want", async ({ status, want }) => {
   answers = [status];
   expect(await run("property set two-node=true")).toBe(0);

@@ -1,5 +1,5 @@
 /** Finds the stops that a running cluster holds, before its DC has recorded them as conditions. */
-import { type Cli, fetchCib, writeWarnings } from "@quorate/cli";
+import { type Cli, fetchCib } from "@quorate/cli";
 import type { QuorateClient } from "@quorate/client";
 import type { Finding } from "@quorate/health";
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
@@ -15,13 +15,6 @@ export async function warnOfHolds(cli: Cli, client: QuorateClient): Promise<read
   try {
     const status = await client.status();
     const holds = await fetchHolds(client, status);
-    const { version = "" } = status.nodes.find(({ name }) => name === status.dc) ?? {};
-    const unheld = ({ resource, node }: Finding): string =>
-      `${resource} is in use on ${node}, but the DC runs release ${version}, which does NOT hold its stop`;
-    if (/^0\.[0-6]\./.test(version)) {
-      writeWarnings(cli, holds.map(unheld));
-      return [];
-    }
     const stranded = await fetchStranded(client, status);
     for (const text of [...holdTexts(holds), ...holdTexts(stranded, "resources on stopped nodes")])
       cli.environment.writeError(`warning: ${text}\n`);
@@ -35,7 +28,7 @@ export async function warnOfHolds(cli: Cli, client: QuorateClient): Promise<read
 /** With `leaving`, returns the holds that would keep that node from leaving. */
 export async function fetchHolds(
   client: QuorateClient,
-  { resources, atMs, conditions = [] }: ClusterStatus,
+  { resources, atMs, conditions }: ClusterStatus,
   leaving?: string,
 ): Promise<readonly Finding[]> {
   // An unconfirmed copy is critical unless it is unmanaged, and then no action waits for it

@@ -12,14 +12,8 @@ import {
   touchedPart,
 } from "@quorate/cib";
 import { type Cli, CommandFailure, exitOfCode, fetchCib, writeWarnings } from "@quorate/cli";
-import type { ChangeCheck, QuorateClient } from "@quorate/client";
-import {
-  type Issue,
-  INTERLOCK_LEVEL,
-  type QuorateError,
-  isQuorateError,
-  isUnknownCall,
-} from "@quorate/core";
+import type { QuorateClient } from "@quorate/client";
+import { type Issue, type QuorateError, isQuorateError } from "@quorate/core";
 import {
   type ChangeHost,
   type Facts,
@@ -112,13 +106,6 @@ export async function replaceCib(
   }
 }
 
-/** Fails if the cluster would refuse the changes. A node before 0.5.0 cannot tell. */
-export async function checkChanges(client: QuorateClient, changes: ChangeCheck): Promise<void> {
-  await client.cibCheck(changes).catch((error: unknown) => {
-    if (!isUnknownCall(error)) throw error;
-  });
-}
-
 /** As on a node, a missing right is reported before any mistake in the change. */
 export async function refuseIfForbidden(client: QuorateClient, root: XmlElement): Promise<void> {
   await client
@@ -132,30 +119,18 @@ export function failureOf({ code, message }: QuorateError): CommandFailure {
   return new CommandFailure(exitOfCode(code), message, code);
 }
 
-/** An older node has no answer, and a user who may read only a part of the CIB gets none. */
+/** A user who may read only a part of the CIB gets no answer. */
 export function dcWorkOf(client: QuorateClient): Promise<DcWork | null> {
   return client.dcWork().catch((error: unknown) => {
-    const isForbidden = isQuorateError(error) && error.code === "QUORATE_FORBIDDEN";
-    if (isUnknownCall(error) || isForbidden) return UNREPORTED_WORK;
+    if (isQuorateError(error) && error.code === "QUORATE_FORBIDDEN") return UNREPORTED_WORK;
     throw error;
   });
-}
-
-/** A user who may not read the status gets the steps that work at every feature level. */
-export async function ordersDeletions(client: QuorateClient): Promise<boolean> {
-  try {
-    return (await client.status()).featureLevel >= INTERLOCK_LEVEL;
-  } catch (error) {
-    if (isQuorateError(error) && error.code === "QUORATE_FORBIDDEN") return false;
-    throw error;
-  }
 }
 
 function liveCluster(client: QuorateClient): LiveCluster {
   return {
     work: () => dcWorkOf(client),
-    ordersDeletions: () => ordersDeletions(client),
-    authorize: ({ changes }) => checkChanges(client, { operations: changes, calls: [] }),
+    authorize: ({ changes }) => client.cibCheck({ operations: changes, calls: [] }),
     nowMs: () => performance.now(),
     pause: (ms) => sleep(ms),
   };

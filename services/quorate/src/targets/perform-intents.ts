@@ -4,7 +4,7 @@
  */
 import { type CibVersion, formatVersion } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
-import { type Issue, type QuorateErrorCode, isQuorateError, isUnknownCall } from "@quorate/core";
+import { type Issue, type QuorateErrorCode, isQuorateError } from "@quorate/core";
 import {
   type ChangeDetails,
   ChangeRefused,
@@ -20,7 +20,7 @@ import { type ChangeEffect, predictEffect } from "@quorate/policy-engine";
 import { visibleLine } from "@quorate/terminal";
 import type { Finding } from "@quorate/health";
 import type { Target } from "./cib-target.ts";
-import { checkChanges, failureOf, localHost } from "./local-host.ts";
+import { failureOf, localHost } from "./local-host.ts";
 import { warnOfHolds } from "./hold-warnings.ts";
 
 export interface ChangeReport extends ChangeDetails {
@@ -82,7 +82,7 @@ export async function perform(
   }
 }
 
-/** Returns null if there is no node, or it is too old or too busy to plan the change. */
+/** Returns null if there is no node, or it is too busy or unable to plan the change. */
 async function askNode(
   cli: Cli,
   { client }: Target,
@@ -98,7 +98,7 @@ async function askNode(
     if (!isQuorateError(error)) throw error;
     const { code } = error;
     const isBeyond = code === "QUORATE_OVERLOADED" || changeFailureOf(error) === "beyond-node";
-    if (isUnknownCall(error) || isBeyond) return null;
+    if (isBeyond) return null;
     throw ChangeRefused.fromRemote(error) ?? (REFUSALS.has(code) ? failureOf(error) : error);
   }
 }
@@ -111,7 +111,7 @@ async function performHere(
   const done = await performChange(request, localHost(cli, target, { validates }));
   const { before, version, summary, issues, changes } = done;
   const isTried = request.dryRun && changes.length > 0;
-  if (isTried) await checkChanges(target.client, { operations: changes, calls: [] });
+  if (isTried) await target.client.cibCheck({ operations: changes, calls: [] });
   const effect = isTried ? predictEffect(before, cli.environment.wallMs(), done) : null;
   return { ...detailsOf(done), version, summary, issues, effect };
 }

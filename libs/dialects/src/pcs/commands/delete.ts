@@ -14,10 +14,7 @@ export const DELETE_COMMANDS: Commands = {
   },
 };
 
-/**
- * Running resources are stopped first, while their constraints still order the stops. Below
- * feature level 8, deleted resources would be stopped as orphans, in any order.
- */
+/** Resources that the cluster would leave running after their deletion are stopped first. */
 function stopAndDelete(call: Call): Plan {
   refuseRepeated(call.words);
   const known = allResources(call.draft).map(({ id }) => id);

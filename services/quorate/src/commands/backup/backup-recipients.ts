@@ -1,12 +1,6 @@
 /** The cluster-wide recipients in a backup: a processing instruction, which other readers skip. */
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
-import {
-  SHARED_SINKS_LEVEL,
-  type SharedSink,
-  isMaskedSink,
-  parseSharedSinks,
-  sharedSinksText,
-} from "@quorate/core";
+import { type SharedSink, isMaskedSink, parseSharedSinks, sharedSinksText } from "@quorate/core";
 import { changeSharedSinks, fetchSharedSinks, nameOf } from "../notify/shared-recipients.ts";
 
 export interface RecipientsPlan {
@@ -27,7 +21,6 @@ export function recipientsInstruction(sinks: readonly SharedSink[]): string {
 export async function planRecipients(
   cli: Cli,
   backup: { readonly name: string; readonly text: string },
-  featureLevel: number,
 ): Promise<RecipientsPlan> {
   const [, encoded] = /<\?quorate-recipients\s([^?]*)\?>/.exec(backup.text) ?? [];
   if (encoded === undefined) return NOTHING;
@@ -42,8 +35,6 @@ export async function planRecipients(
     skipped: `Skipped the recipients ${saved.map(nameOf).join(", ")}: ${why}`,
   });
   if (saved.some(isMaskedSink)) return skip("the backup lacks their settings");
-  if (featureLevel < SHARED_SINKS_LEVEL)
-    return saved.length === 0 ? NOTHING : skip("run `quorate upgrade finish` first");
   const { sinks: present } = await fetchSharedSinks(await cli.client());
   if (present.some(isMaskedSink)) return skip("only an administrator may change them");
   const changes = [...new Set([...saved, ...present].map(nameOf))].flatMap((name) => {

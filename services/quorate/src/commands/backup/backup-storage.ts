@@ -2,7 +2,6 @@
 import type { Cib } from "@quorate/cib";
 import type { Cli } from "@quorate/cli";
 import type { QuorateClient } from "@quorate/client";
-import { DOCUMENTS_LEVEL, FIRST_LEVEL } from "@quorate/core";
 import {
   REPLACED,
   STORAGE_DOCUMENT,
@@ -25,16 +24,15 @@ export async function storageInstructions(client: QuorateClient, cib: Cib): Prom
 export async function restoreStorageRecords(
   cli: Cli,
   { text, cib }: { readonly text: string; readonly cib: Cib },
-  featureLevel: number,
 ): Promise<void> {
-  if (featureLevel < DOCUMENTS_LEVEL || clusterParts(cib).daemons.length === 0) return;
+  if (clusterParts(cib).daemons.length === 0) return;
   const [, lines = ""] = /<\?quorate-storage\s([^?]*)\?>/.exec(text) ?? [];
-  const saved = storageRecords(lines, { cib, featureLevel: FIRST_LEVEL });
+  const saved = storageRecords(lines, cib, UNIDENTIFIED);
   const client = await cli.client();
   const { version: expected = 0, text: old = "" } =
     (await client.getDocument(STORAGE_DOCUMENT)) ?? {};
   // The cluster may know a server of the backup by its address, under another name
-  const records = new Map(storageRecords(old, { cib, featureLevel }));
+  const records = new Map(storageRecords(old, cib));
   for (const [key, id] of saved)
     if (!records.has(key)) records.set(key, id === REPLACED ? UNIDENTIFIED : id);
   const change = { name: STORAGE_DOCUMENT, expected, text: storageText(records) };

@@ -20,7 +20,7 @@ import {
   serializeCib,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { QuorateError } from "@quorate/core";
+import { FEATURE_LEVEL, QuorateError } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
@@ -65,7 +65,7 @@ function load(text: string): Cib {
 const client: Partial<QuorateClient> = {
   status: async () => {
     const nodes = ["node1", "node2"].map((name) => ({ name }));
-    return { cluster, nodes, featureLevel: 2 } as unknown as ClusterStatus;
+    return { cluster, nodes, featureLevel: FEATURE_LEVEL } as unknown as ClusterStatus;
   },
   cibQuery: async () => ({
     xml: serializeCib(cib),

@@ -26,7 +26,7 @@ import {
   writeWarnings,
 } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
-import { QuorateError, SHARED_SINKS_LEVEL, isMaskedSink } from "@quorate/core";
+import { QuorateError, isMaskedSink } from "@quorate/core";
 import type { Command } from "commander";
 import { conflictWarnings } from "@quorate/health";
 import { ATTEMPTS_MAX, changesBetween, keepLiveState } from "@quorate/operations";
@@ -82,10 +82,8 @@ async function backup(cli: Cli, file: string, version: string): Promise<number> 
   const names = nodes.map(({ name }) => name);
   const atMs = cli.environment.wallMs();
   const origin = { cluster, atMs, nodes: names, featureLevel, program: version, isPartial };
-  const hasSinks = (featureLevel ?? 0) >= SHARED_SINKS_LEVEL;
-  const sinks = hasSinks ? (await fetchSharedSinks(client)).sinks : [];
-  const more = hasSinks ? [recipientsInstruction(sinks)] : [];
-  more.push(...(await storageInstructions(client, cib)));
+  const { sinks } = await fetchSharedSinks(client);
+  const more = [recipientsInstruction(sinks), ...(await storageInstructions(client, cib))];
   await replaceOutputFile(file, backupText(cib, origin, more), cli.environment);
   const content = `the configuration of ${cluster}, version ${formatVersion(cib.version)}`;
   const isMasked = sinks.some(isMaskedSink);
@@ -98,7 +96,7 @@ async function backup(cli: Cli, file: string, version: string): Promise<number> 
       `${file} contains ${has}${isComplete ? ". Only you can read it" : `. ${advice}`}`,
     );
   else if (!isComplete) cli.environment.writeError(`The backup contains ${has}. ${advice}\n`);
-  if (hasSinks && file !== "-") await noteLocalRecipients(cli, client);
+  if (file !== "-") await noteLocalRecipients(cli, client);
   return EXIT.ok;
 }
 
@@ -133,7 +131,7 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
     throw new QuorateError("QUORATE_CIB_INVALID", `${name} lacks secrets; nothing was changed`);
   const change = { before: running.root, after: root };
   writeWarnings(cli, [...kept.warnings, ...conflictWarnings(change, cli.environment.wallMs())]);
-  const recipients = await planRecipients(cli, { name, text }, status.featureLevel ?? 0);
+  const recipients = await planRecipients(cli, { name, text });
   const cibChanges = changesBetween(running.root, root);
   const changes = [...cibChanges, ...recipients.changes];
   if (dryRun && options.outputAs === "json") {
@@ -146,7 +144,7 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
     cli.printText(`Skipped the settings of nodes that are not in the cluster: ${nodes}`);
   }
   if (recipients.skipped !== null) cli.printText(recipients.skipped);
-  if (!dryRun) await restoreStorageRecords(cli, { text, cib: saved }, status.featureLevel ?? 0);
+  if (!dryRun) await restoreStorageRecords(cli, { text, cib: saved });
   if (changes.length === 0) cli.print("No changes: the cluster already has this configuration");
   else if (dryRun) cli.print("Dry run: nothing was changed");
   if (changes.length === 0 || dryRun) return EXIT.ok;

@@ -9,7 +9,6 @@ import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
 import {
   type ClusterNetwork,
   DEFAULT_PORTS,
-  DOCUMENTS_LEVEL,
   networkText,
   retryStale,
   withoutFormer,
@@ -75,15 +74,11 @@ export async function adoptCluster(cli: Cli, machine: BootstrapMachine): Promise
 
 async function requireAdoptable({ client, config, machine }: Adoption): Promise<void> {
   const { readKeyRing } = await import("@quorate/runtime");
-  const { haveQuorum, featureLevel } = await client.status();
+  const { haveQuorum } = await client.status();
   const refuse = (exit: number, message: string): never => {
     throw new CommandFailure(exit, message);
   };
   if (!haveQuorum) refuse(EXIT.noQuorum, "this node has no quorum: see `quorate status`");
-  if (featureLevel < DOCUMENTS_LEVEL) {
-    const advice = "upgrade all nodes, then run `quorate upgrade finish` first";
-    refuse(EXIT.unavailable, `the cluster's feature level is too low: ${advice}`);
-  }
   if (!(await machine.isActive(BUS_UNIT))) {
     const advice =
       "Quorate cannot adopt a nats-server that you manage. Keep using `nats:` in quorate.yaml";

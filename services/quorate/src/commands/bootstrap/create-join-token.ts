@@ -2,7 +2,6 @@
 import { randomBytes } from "node:crypto";
 import type { QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
-import { JOIN_TOKENS_LEVEL } from "@quorate/core";
 import { type JoinToken, withToken } from "@quorate/policy-engine";
 import { changeTokens } from "./join-token-list.ts";
 
@@ -80,11 +79,6 @@ export function expiryText(time: Date): string {
 }
 
 async function register(cli: Cli, client: QuorateClient, token: JoinToken): Promise<void> {
-  if (token.once && (await client.status()).featureLevel < JOIN_TOKENS_LEVEL) {
-    const advice = "upgrade all nodes and run `quorate upgrade finish` first";
-    const message = `nodes that run release 0.3.0 would accept the token more than once: ${advice}`;
-    throw new CommandFailure(EXIT.unavailable, message);
-  }
   await changeTokens(client, token.createdBy, (list) => {
     const changed = withToken(list, token, cli.environment.wallMs());
     if (!changed.ok) throw new CommandFailure(EXIT.unavailable, changed.error);

@@ -1,6 +1,6 @@
 /** Tests the first and the last step of `join`. System tests cover the rest. */
 import type { Cli } from "@quorate/cli";
-import { DEFAULT_PORTS, networkText } from "@quorate/core";
+import { FEATURE_LEVEL, DEFAULT_PORTS, networkText } from "@quorate/core";
 import { expect, test } from "vitest";
 import { type Joining, becomeMember, joinCluster } from "./join-cluster.ts";
 
@@ -12,7 +12,7 @@ const NETWORK = networkText({
 });
 
 function join(wallMs: number, network = NETWORK): Promise<unknown> {
-  const described = { cluster: "web", network, wallMs, featureLevel: 4, needs: "{}" };
+  const described = { cluster: "web", network, wallMs, featureLevel: FEATURE_LEVEL, needs: "{}" };
   const calls = { describeCluster: () => Promise.resolve(described) };
   const environment = { wallMs: () => NOW_MS, writeError: () => undefined };
   const joining = { calls, host: "10.0.0.1", options: { token: "t" }, version: "" };

@@ -157,7 +157,7 @@ test("a single-use token yields the key once, even to concurrent requests", asyn
   });
 });
 
-test("a token of release 0.3.0 is valid until all tokens are revoked", async () => {
+test("a token without an id is valid until all tokens are revoked", async () => {
   const before = await create();
   expect(await enter(unlisted, 2)).toMatchObject(KEY);
   const single = await run("token", "revoke", unlisted);
@@ -193,13 +193,4 @@ test("after a key rotation the list is empty", async () => {
   rotated.rotateKeys = async () => [{ name: "cluster.key", done: true, nodes: [] }];
   expect((await runWith(rotated, ["keys", "rotate"])).exit).toBe(0);
   expect((await run("token", "list")).out).toContain("no join tokens");
-});
-
-test("while nodes of release 0.3.0 may run, --once is refused and revoke warns", async () => {
-  const older = { ...node.client, close: () => undefined };
-  older.status = async () => ({ ...(await node.client.status()), featureLevel: 4 });
-  const once = await runWith(older, ["token", "--once"]);
-  expect(once).toEqual({ exit: 69, out: "", errors: expect.stringContaining("upgrade finish") });
-  const revoked = await runWith(older, ["token", "revoke", (await create()).id]);
-  expect(revoked).toMatchObject({ exit: 0, errors: expect.stringContaining("still accept") });
 });

@@ -8,7 +8,6 @@ import {
   addChangeAction,
   addQueryAction,
 } from "@quorate/cli";
-import { JOIN_TOKENS_LEVEL } from "@quorate/core";
 import { type JoinToken, unexpiredTokens, withoutToken } from "@quorate/policy-engine";
 import type { Command } from "commander";
 import { TOKEN_ID, expiryText, joinCommand } from "./create-join-token.ts";
@@ -41,7 +40,7 @@ export function addTokenCommands(program: Command, cli: Cli): void {
   const revocation = token
     .command("revoke [id-or-token]")
     .description("revoke a join token")
-    .option("--all", "revoke all tokens, including unlisted ones from release 0.3.0");
+    .option("--all", "revoke all tokens, including any that have no id");
   addChangeAction(cli, revocation, revoke);
 }
 
@@ -117,7 +116,6 @@ async function revoke(
   const id = given === undefined ? null : await idOf(given);
   const client = await cli.client();
   const by = cli.environment.user;
-  const { featureLevel } = await client.status();
   const revoked = id === null ? await revokeAllTokens(client, by) : await revokeOne(client, by, id);
   cli.note({ revoked: revoked.map((token) => token.id) });
   cli.printText(id === null ? "All join tokens are revoked." : `The token ${id} is revoked.`);
@@ -126,12 +124,6 @@ async function revoke(
     cli.printText(
       `The cluster key was already handed to ${machines.join(", ")}. If you did not expect ` +
         `that, run: quorate keys rotate`,
-    );
-  }
-  if (featureLevel < JOIN_TOKENS_LEVEL) {
-    cli.environment.writeError(
-      "Warning: nodes that run release 0.3.0 still accept revoked tokens. Upgrade them, or " +
-        "run `quorate keys rotate`.\n",
     );
   }
   return EXIT.ok;
@@ -166,6 +158,6 @@ async function idOf(given: string): Promise<string> {
     throw new CommandFailure(EXIT.usage, `this is a login token: ${advice}`);
   }
   if (token.name !== "") return token.name;
-  const message = "this token was created by release 0.3.0 and has no id";
+  const message = "this token has no id";
   throw new CommandFailure(EXIT.usage, `${message}: run \`quorate token revoke --all\``);
 }

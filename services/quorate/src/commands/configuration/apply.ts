@@ -12,7 +12,7 @@ import {
   writeWarnings,
 } from "@quorate/cli";
 import type { AppliedConfiguration, ApplyRequest, QuorateClient } from "@quorate/client";
-import { isQuorateError, isUnknownCall } from "@quorate/core";
+import { isQuorateError } from "@quorate/core";
 import type { Command } from "commander";
 import { withProgress } from "../../output/progress.ts";
 import { targetOf } from "../../targets/cib-target.ts";
@@ -142,11 +142,6 @@ async function reportStored(
 
 function send(client: QuorateClient, request: ApplyRequest): Promise<AppliedConfiguration> {
   return client.applyConfiguration(request).catch((error: unknown) => {
-    if (isUnknownCall(error))
-      throw new CommandFailure(
-        EXIT.unavailable,
-        "this node runs a version before 0.7.0: upgrade it, or use `quorate configure load`",
-      );
     const isFinal =
       isQuorateError(error) && ["QUORATE_CIB_INVALID", "QUORATE_UNSAFE"].includes(error.code);
     throw isFinal ? failureOf(error) : error;

@@ -50,7 +50,7 @@ interface ListOptions {
 
 async function list(cli: Cli, { count, outputAs }: ListOptions): Promise<number> {
   const history = await (await cli.client()).cibHistory({ limit: count });
-  const { current, revisions, hasMore, isRecording } = history;
+  const { current, revisions, hasMore } = history;
   if (outputAs === "json") {
     cli.printJson({
       ...history,
@@ -61,8 +61,7 @@ async function list(cli: Cli, { count, outputAs }: ListOptions): Promise<number>
   }
   if (revisions.length > 0)
     cli.printText(revisions.flatMap(revisionLines).map(visibleLine).join("\n"));
-  if (!isRecording) cli.printText("The cluster keeps a history after `quorate upgrade finish`.");
-  else if (hasMore) cli.printText("There are older changes: list all with --count 0.");
+  if (hasMore) cli.printText("There are older changes: list all with --count 0.");
   else if (revisions.length === 0)
     cli.printText(`No change is recorded yet. The current version is ${epochText(current)}.`);
   return EXIT.ok;

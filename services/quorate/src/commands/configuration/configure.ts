@@ -20,7 +20,7 @@ import { applyStatements, changeCib } from "./change-cib.ts";
 import { runSession } from "./session.ts";
 import { verifyCib } from "./cib.ts";
 import { getProperty, show } from "./configure-queries.ts";
-import { factsOf, ordersDeletions, planIntents } from "../../targets/local-host.ts";
+import { factsOf, planIntents } from "../../targets/local-host.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
 
 /**
@@ -180,8 +180,7 @@ function loadOf(words: readonly string[]): { readonly mode: ChangeMode; readonly
 /** As in crmsh, running resources stop first, while their constraints still order the stops. */
 async function stopBeforeDeleting(cli: Cli, target: Target, ids: readonly string[]): Promise<void> {
   const cib = await fetchCib(target.client);
-  const isOrdered =
-    clusterValue(cib, "stop-orphan-resources") && (await ordersDeletions(target.client));
+  const isOrdered = clusterValue(cib, "stop-orphan-resources");
   const { resources } = factsOf(cli, cib).state();
   const stopsAnyway = (id: string): boolean =>
     isOrdered && resources.some(({ configId, managed }) => configId === id && managed);

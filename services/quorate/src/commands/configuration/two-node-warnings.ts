@@ -1,6 +1,6 @@
 /** Warns if a change sets `two-node`, but the cluster still cannot fail over. */
 import type { QuorateClient } from "@quorate/client";
-import { TWO_NODE_LEVEL, isQuorateError } from "@quorate/core";
+import { isQuorateError } from "@quorate/core";
 
 /** Call after a change has set `two-node`. */
 export async function twoNodeWarnings(
@@ -11,8 +11,6 @@ export async function twoNodeWarnings(
     throw error;
   });
   if (status === null) return ["cannot check whether two-node mode is on: see `quorate status`"];
-  if (status.featureLevel < TWO_NODE_LEVEL)
-    return ["two-node has no effect yet: upgrade all nodes, then run `quorate upgrade finish`"];
   if (status.twoNodes === undefined)
     return ["two-node takes effect only while the cluster has two nodes and no witness"];
   return status.twoNodes.gaps.map(({ text, remedy }) => `${text}. ${remedy}`);

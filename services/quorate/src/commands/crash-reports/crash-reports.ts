@@ -2,7 +2,6 @@
 import { clusterValue } from "@quorate/cib";
 import {
   type Cli,
-  CommandFailure,
   EXIT,
   type OutputOption,
   addChangeAction,
@@ -11,11 +10,7 @@ import {
   pollUntil,
 } from "@quorate/cli";
 import type { QuorateClient } from "@quorate/client";
-import {
-  CRASH_REPORTS_ATTRIBUTE,
-  CRASH_REPORTS_LEVEL,
-  parseCrashReportStatus,
-} from "@quorate/core";
+import { CRASH_REPORTS_ATTRIBUTE, parseCrashReportStatus } from "@quorate/core";
 import type { Command } from "commander";
 import { kdumpWarning } from "./kernel-support.ts";
 import {
@@ -64,11 +59,7 @@ export function addCrashReportsCommands(program: Command, cli: Cli): void {
 
 async function enable(cli: Cli, { onBridge = false }: { onBridge?: boolean }): Promise<number> {
   const client = await cli.client();
-  const { featureLevel, node } = await client.status();
-  if (featureLevel < CRASH_REPORTS_LEVEL) {
-    const remedy = "upgrade all nodes, then run `quorate upgrade finish`";
-    throw new CommandFailure(EXIT.unsafe, `older versions cannot receive crash reports: ${remedy}`);
-  }
+  const { node } = await client.status();
   const changed = await setProperties(cli, onBridge ? [NAME, ON_BRIDGE] : [NAME], true);
   // A node shows its earlier refusal of the bridge until it has tested the path again
   const isFinal = changed.includes(ON_BRIDGE) ? isWorking : isSettled;
@@ -107,7 +98,7 @@ async function setProperties(
 async function readState(client: QuorateClient): Promise<CrashReportsState> {
   const { transientAttribute } = await import("@quorate/replica");
   const [cib, status] = await Promise.all([fetchCib(client), client.status()]);
-  const enabled = clusterValue(cib, NAME) && status.featureLevel >= CRASH_REPORTS_LEVEL;
+  const enabled = clusterValue(cib, NAME);
   const nodes = status.nodes.map(({ name, online }) => {
     const result = parseCrashReportStatus(transientAttribute(cib, name, CRASH_REPORTS_ATTRIBUTE));
     return { name, online, test: online && enabled ? result : null };

@@ -1,9 +1,8 @@
 import { parseCib, serializeCib } from "@quorate/cib";
 import type { FollowOptions, QuorateClient } from "@quorate/client";
-import type { ClusterStatus } from "@quorate/wire";
 import { expect, onTestFinished, test } from "vitest";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
-import { OLDER_NODE } from "@quorate/fixtures/older-node";
+import { BUSY_NODE } from "@quorate/fixtures/busy-node";
 import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import { runCli } from "../../run-cli.ts";
 
@@ -33,16 +32,14 @@ const completed = (elapsedMs: string) =>
     data: { from: "n1", to: "n2", elapsedMs },
   }) as const;
 
-/**
- * The failure detection timers that the fake node reports. Undefined simulates an older version
- * that reports no timers.
- */
-let timers: ClusterStatus["timers"];
+const USUAL_TIMERS = { deadTimeMs: 600, beatIntervalMs: 100, electionMs: 2_000 };
+/** The failure detection timers that the fake node reports. */
+let timers = USUAL_TIMERS;
 
 /** A cluster that has failed over twice. */
 const client: Pick<QuorateClient, "status" | "cibQuery" | "followEvents" | "close"> = {
-  ...OLDER_NODE,
-  status: async () => fakeClusterStatus(timers === undefined ? {} : { timers }),
+  ...BUSY_NODE,
+  status: async () => fakeClusterStatus({ timers }),
   async cibQuery() {
     const parsed = parseCib(CIB);
     if (!parsed.ok) throw new Error("the document is valid");
@@ -132,11 +129,7 @@ test("rejects a group member, which does not fail over by itself", async () => {
 
 test("uses the timers of the queried node", async () => {
   timers = { deadTimeMs: 5_000, beatIntervalMs: 500, electionMs: 4_000 };
-  onTestFinished(() => (timers = undefined));
+  onTestFinished(() => void (timers = USUAL_TIMERS));
   const { out, errors } = await run("web", "--output-as", "json");
   expect([JSON.parse(out).noticeMs, errors]).toEqual([9_500, ""]);
-});
-
-test("warns that it assumes defaults if the node reports no timers", async () => {
-  expect((await run("web")).errors).toMatch(/does not report its timers.*default/);
 });

@@ -19,6 +19,7 @@ import { twoNodeGapText } from "@quorate/health";
 import type { Command } from "commander";
 import { storedEvents } from "../status/stored-events.ts";
 import { type MeasuredFailover, renderBudget } from "../../output/render-budget.ts";
+import { QuorateError } from "@quorate/core";
 
 interface Options {
   readonly file?: string;
@@ -82,17 +83,10 @@ const DEFAULT_SETTINGS: NoticeSettings = {
  * Returns the failure detection timers of the node that the command is connected to. This machine's
  * own settings may differ, because that node may be remote or in another cluster.
  */
-export async function runningSettings(cli: Cli): Promise<NoticeSettings> {
+async function runningSettings(cli: Cli): Promise<NoticeSettings> {
   const { timers, node } = await (await cli.client()).status();
   if (timers !== undefined) return timers;
-  const isLocal = (await cli.address()).startsWith("unix:");
-  const own = isLocal ? await configuredSettings(cli) : null;
-  if (own !== null) return own;
-  cli.environment.writeError(
-    `warning: ${node} runs an older version that does not report its timers, so the defaults ` +
-      "are assumed. Run this command on a node for exact times\n",
-  );
-  return DEFAULT_SETTINGS;
+  throw new QuorateError("QUORATE_WIRE_INVALID", `the status of ${node} lacks its timers`);
 }
 
 /**

@@ -1,7 +1,6 @@
 /** Converts the old cluster's two-node setting to the cluster property `two-node`. */
 import { type Cib, clusterOption, clusterValue } from "@quorate/cib";
 import { twoNodeGapText, twoNodeGaps } from "@quorate/health";
-import { FEATURE_LEVEL } from "@quorate/core";
 import type { ImportNote, NodeSetup, OldCluster } from "@quorate/setup";
 import { cibFile, isAlreadyWritten, withProperty } from "./initial-cib.ts";
 
@@ -54,5 +53,5 @@ export const OFF_STEP: string =
 function stepsFor(cib: Cib, members: NodeSetup["nodes"]): readonly string[] {
   if (!clusterValue(cib, NAME)) return [OFF_STEP];
   const nodes = members.map(({ name, witness }) => ({ name, isWitness: witness }));
-  return (twoNodeGaps({ cib, featureLevel: FEATURE_LEVEL, nodes }) ?? []).map(twoNodeGapText);
+  return (twoNodeGaps({ cib, nodes }) ?? []).map(twoNodeGapText);
 }

@@ -51,11 +51,10 @@ export function stopObstacles(status: ClusterStatus): readonly string[] {
   const active = status.resources
     .flatMap(primitivesOf)
     .filter(({ agent, nodes }) => agent?.class !== "stonith" && !nodes.every(isOut));
-  const unfenced = (status.problems ?? []).filter(
+  const unfenced = status.problems.filter(
     ({ kind, severity }) => kind === "fencing" && severity === "critical",
   );
-  const unconfirmed =
-    status.conditions?.filter(({ kind }) => kind === "resource-unconfirmed") ?? [];
+  const unconfirmed = status.conditions.filter(({ kind }) => kind === "resource-unconfirmed");
   const unmanaged = active.filter((one) => one.unmanaged && !one.blocked).map(({ id }) => id);
   return [
     ...active.filter(({ blocked }) => blocked).map((one) => blockedText(status, one)),

@@ -11,7 +11,7 @@ import {
   parseSeconds,
   pollUntil,
 } from "@quorate/cli";
-import { CLUSTER_STOP_LEVEL, QuorateError, isQuorateError } from "@quorate/core";
+import { QuorateError, isQuorateError } from "@quorate/core";
 import { isOpenRun, runCommand, runTitle } from "@quorate/replica";
 import { type ClusterStatus, isWitness } from "@quorate/wire";
 import { type Command, Option } from "commander";
@@ -59,10 +59,6 @@ async function stop(cli: Cli, { wait }: Options): Promise<number> {
     return EXIT.ok;
   }
   const before = await statusWithDc(cli, wait);
-  if (before.featureLevel < CLUSTER_STOP_LEVEL) {
-    const message = "not all nodes may know this command yet: run `quorate upgrade finish` first";
-    throw new CommandFailure(EXIT.error, message);
-  }
   if (!(await isRequested(cli))) {
     failIfAny("nothing was stopped", [...(await runObstacles(cli)), ...stopObstacles(before)]);
   }

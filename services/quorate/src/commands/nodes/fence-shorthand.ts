@@ -3,15 +3,15 @@ import { attribute, configuredNodes } from "@quorate/cib";
 import { type Cli, fetchCib } from "@quorate/cli";
 import type { Command } from "commander";
 
-/** The subcommands that release 0.4.0 read as a node's name, and what each does instead. */
-const NEWER_SUBCOMMANDS: ReadonlyMap<string, string> = new Map([
+/** The subcommands that yield to a node of the same name, and what each does otherwise. */
+const YIELDING_SUBCOMMANDS: ReadonlyMap<string, string> = new Map([
   ["list", "lists the fence devices"],
   ["plan", "shows the fence plan"],
   ["node", "does nothing"],
 ]);
 
 /**
- * If `words`, the arguments after `fence`, name nothing but a newer subcommand, and a node has that
+ * If `words`, the arguments after `fence`, name nothing but such a subcommand, and a node has that
  * name, removes the subcommand so that the parser reads the word as the node. On a terminal, does
  * so only if the user agrees.
  */
@@ -22,7 +22,7 @@ export async function preferNodeName(
 ): Promise<void> {
   const { operands, unknown } = fence.parseOptions([...words]);
   const [name = ""] = operands;
-  const otherwise = NEWER_SUBCOMMANDS.get(name);
+  const otherwise = YIELDING_SUBCOMMANDS.get(name);
   if (otherwise === undefined || operands.length > 1 || unknown.length > 0) return;
   if (!(await hasNode(cli, name))) return;
   const { dryRun = false, off = false } = fence.opts<{ dryRun?: boolean; off?: boolean }>();

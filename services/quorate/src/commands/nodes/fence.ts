@@ -166,10 +166,7 @@ function withCommandGuess(error: unknown, name: string): unknown {
  * powered on again.
  */
 function notLeftOff(node: string, done: FenceAction | undefined): string {
-  const cause =
-    done === undefined
-      ? "the policy-engine runs an older version that does not support --off"
-      : "another fencing was already in progress";
+  const cause = "another fencing was already in progress";
   return (
     `${node} was fenced, but may have been powered on again (${done ?? "reboot"}): ${cause}. ` +
     `To keep it off, repeat the command once it has rejoined.`

@@ -62,8 +62,7 @@ async function list(cli: Cli, { outputAs }: OutputOption): Promise<number> {
 }
 
 const NO_RECIPIENTS =
-  "The notifier has not reported its recipients yet. Wait a few seconds after a DC is elected. " +
-  "After an upgrade from an older version, run `quorate upgrade finish`.";
+  "The notifier has not reported its recipients yet. Wait a few seconds after a DC is elected.";
 
 async function test(cli: Cli, names: readonly string[], outputAs: OutputAs): Promise<number> {
   const client = await cli.client();

@@ -10,7 +10,6 @@ import {
 import type { QuorateClient } from "@quorate/client";
 import {
   QuorateError,
-  SHARED_SINKS_LEVEL,
   SINKS_DOCUMENT,
   type SharedSink,
   isMaskedSink,
@@ -126,13 +125,6 @@ export async function changeSharedSinks(
   change: (present: readonly SharedSink[]) => readonly SharedSink[],
 ): Promise<void> {
   const client = await cli.client();
-  // A node of an older version would store the document unchecked, and show its secrets
-  if (((await client.status()).featureLevel ?? 0) < SHARED_SINKS_LEVEL) {
-    const message =
-      "cluster-wide recipients need a newer feature level: upgrade all nodes, then run " +
-      "`quorate upgrade finish`";
-    throw new CommandFailure(EXIT.unsafe, message);
-  }
   await retryStale(async () => {
     const { version: expected, sinks } = await fetchSharedSinks(client);
     if (sinks.some(isMaskedSink))

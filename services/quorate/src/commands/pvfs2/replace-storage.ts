@@ -30,7 +30,7 @@ async function replaceStorage(cli: Cli, resource: string): Promise<number> {
       servers.length === 0 ? "the cluster has none" : `give one of ${servers.join(", ")}`;
     throw new CommandFailure(EXIT.notFound, `${resource} is not a PVFS2 resource: ${known}`);
   }
-  const { resources, featureLevel } = await client.status();
+  const { resources } = await client.status();
   const isActive = resources
     .flatMap((top) => [top, ...top.children])
     .some(
@@ -40,7 +40,7 @@ async function replaceStorage(cli: Cli, resource: string): Promise<number> {
     const message = `${resource} is active. Stop it first: quorate resource disable ${resource}`;
     throw new CommandFailure(EXIT.unsafe, message);
   }
-  const records = storageRecords(document?.text, { cib, featureLevel });
+  const records = storageRecords(document?.text, cib);
   await client.putDocument({
     name: STORAGE_DOCUMENT,
     expected: document?.version ?? 0,

@@ -20,7 +20,7 @@ const PRIMITIVES = Array.from(
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
   <configuration><crm_config/><nodes/><resources>${PRIMITIVES.join("")}</resources><constraints/>
   </configuration><status/></cib>`;
-/** The agent then keeps no records, like that of an older release. */
+/** The agent then keeps no records. */
 const UNRECORDED = { QUORATE_ATTRIBUTES: "" };
 
 let cluster: SingleNodeCluster;
@@ -121,18 +121,18 @@ test("a space that cannot take an id is served, and never created again", async 
   expect(existsSync(disk)).toBe(false);
 });
 
-test("a silent or older policy-engine lets no space be created, and fails no monitor", async () => {
+test("a silent or refusing policy-engine lets no space be created, and fails no monitor", async () => {
   const { disk, run } = await makeServer();
   const [path, answer] = [`${disk}.sock`, async () => "error 64 invalid%20lifetime"];
-  const older = await serveLines({ path, answer, log: silentLogger });
-  onTestFinished(() => older.close());
+  const refusing = await serveLines({ path, answer, log: silentLogger });
+  onTestFinished(() => refusing.close());
   const silent = { QUORATE_ATTRIBUTES: `${disk}.absent/attributes.sock` };
   expect(await run("start", silent)).toMatch(/^1 .*policy-engine does not answer/);
   expect(await run("start", { QUORATE_ATTRIBUTES: path })).toMatch(/^1 /);
   expect(existsSync(disk)).toBe(false);
   await run("start", UNRECORDED);
   expect([await run("monitor", silent), await run("stop")]).toEqual(["ok", "ok"]);
-  expect(await run("start", { QUORATE_ATTRIBUTES: path })).toBe("ok");
+  expect(await run("start", { QUORATE_ATTRIBUTES: path })).toMatch(/^1 .*invalid lifetime/);
 });
 
 test("a server on LMDB starts, and raises a condition while it runs", async () => {

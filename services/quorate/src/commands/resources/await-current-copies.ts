@@ -11,7 +11,7 @@ import {
 import { isQuorateError } from "@quorate/core";
 import { type Finding, blocksWork, runningCopies } from "@quorate/health";
 import { type Decision, readState } from "@quorate/scheduler";
-import { fetchCopies, unacceptedFindings } from "../../targets/replicated-copies.ts";
+import { unacceptedFindings } from "../../targets/replicated-copies.ts";
 
 /** Enough for a replica to reconnect after the previous switchover. */
 const WAIT_SECONDS_MAX = 15;
@@ -40,7 +40,7 @@ export async function awaitCurrentCopies(
   const client = await cli.client();
   const check = async (): Promise<readonly Finding[]> => {
     // The lag of the successor cannot be measured without an answer from the primary
-    const copies = (await fetchCopies(client)).filter((copy) =>
+    const copies = (await client.replication()).filter((copy) =>
       switches.some(
         ({ primitive, from, to }) =>
           copy.primitive === primitive &&

@@ -1,6 +1,5 @@
 /** `quorate resource confirm-stopped`: an administrator's word where the agent cannot give one. */
-import { type Cli, CommandFailure, EXIT, addChangeAction } from "@quorate/cli";
-import { isUnknownCall } from "@quorate/core";
+import { type Cli, EXIT, addChangeAction } from "@quorate/cli";
 import type { Command } from "commander";
 
 export function addConfirmStoppedCommand(resource: Command, cli: Cli): void {
@@ -20,13 +19,7 @@ async function confirmStopped(
   resource: string,
   { node }: { readonly node: string },
 ): Promise<number> {
-  try {
-    await (await cli.client()).confirmStopped({ resource, node, by: cli.environment.user });
-  } catch (error) {
-    if (!isUnknownCall(error)) throw error;
-    const message = "nothing was confirmed: the connected node runs a release before 0.7.0";
-    throw new CommandFailure(EXIT.error, message);
-  }
+  await (await cli.client()).confirmStopped({ resource, node, by: cli.environment.user });
   cli.print(
     `Confirmed manually: ${resource} counts as stopped on ${node}, and may start elsewhere`,
   );

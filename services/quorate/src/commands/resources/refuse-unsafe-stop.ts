@@ -18,7 +18,7 @@ export async function refuseUnsafeStop(cli: Cli, { graph }: Decision): Promise<v
     if (isQuorateError(error) && error.code === "QUORATE_FORBIDDEN") return null;
     throw error;
   });
-  const fault = status?.conditions?.find(
+  const fault = status?.conditions.find(
     (one) => CONDITIONS.has(one.kind) && blocksWork(one) && servers.includes(one.resource),
   );
   if (fault !== undefined)

@@ -112,7 +112,6 @@ export function addUpdateCommands(resource: Command, cli: Cli): void {
     .description("delete resources and their constraints, and stop the resources in order")
     .option("--wait <seconds>", "how long to wait for the stop", parseSeconds, 600)
     .option("--no-stop", "do not wait, and leave the resources that depend on them running");
-  // An older node refuses these fields, and the command then stops the resources by itself
   addTypedChange(
     cli,
     remove,

@@ -13,7 +13,6 @@ import {
   withChangeFormat,
 } from "@quorate/cli";
 import type { QuorateClient } from "@quorate/client";
-import { isUnknownCall } from "@quorate/core";
 import { Draft, promotionScores } from "@quorate/operations";
 import {
   type RebalancePlan,
@@ -29,7 +28,7 @@ import {
 import { isOpenRun, runCommand, runTitle } from "@quorate/replica";
 import { type ClusterState, readState } from "@quorate/scheduler";
 import type { Command } from "commander";
-import { checkChanges, dcWorkOf, factsOf, planIntents } from "../../targets/local-host.ts";
+import { dcWorkOf, factsOf, planIntents } from "../../targets/local-host.ts";
 import { awaitCurrentCopies } from "./await-current-copies.ts";
 import { MoveLease, refuseClockSkew } from "./move-lease.ts";
 import { whyNoStandby } from "./perform-move.ts";
@@ -64,7 +63,7 @@ async function preview(cli: Cli, { outputAs }: RebalanceOptions): Promise<number
   const { steps, skipped } = planRebalance(cib, nowMs);
   for (const { move } of steps) {
     const operations = [putConstraint(cib.root, leasedConstraint(move, nowMs))];
-    await checkChanges(client, { operations, calls: [] });
+    await client.cibCheck({ operations, calls: [] });
   }
   if (outputAs === "json") cli.printJson({ moves: steps.map(stepJson), skipped });
   else {
@@ -195,10 +194,7 @@ async function refuseOtherWork(client: QuorateClient, cib: Cib, nowMs: number): 
     const message = `another rebalancing is moving ${other.resource}. Try again in a minute`;
     throw new CommandFailure(EXIT.unsafe, message);
   }
-  const run = await client.getRun().catch((error: unknown) => {
-    if (isUnknownCall(error)) return null;
-    throw error;
-  });
+  const run = await client.getRun();
   if (run === null || !isOpenRun(run)) return;
   const message = `the ${runTitle(run)} has not ended. See \`${runCommand(run)} status\``;
   throw new CommandFailure(EXIT.unsafe, message);

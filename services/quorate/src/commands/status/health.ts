@@ -8,14 +8,12 @@ import {
   columnsOf,
   parseDuration,
   withOutputAs,
-  writeWarnings,
 } from "@quorate/cli";
-import { HEALTH_LEVEL, retryStale } from "@quorate/core";
+import { retryStale } from "@quorate/core";
 import {
   ACCEPTED_DOCUMENT,
   type Acceptance,
   CATALOGUE,
-  conditionsOf,
   covers,
   parseAcceptances,
   verdictOf,
@@ -27,9 +25,6 @@ import { type Command, InvalidArgumentError } from "commander";
 import { NAGIOS } from "../../compat/pacemaker/mon/simple-status.ts";
 
 const DURATION_MS_MAX = 3_650 * 86_400_000;
-const UNFINISHED_UPGRADE =
-  "the upgrade is unfinished, and nodes before 0.6.0 ignore this: their checks still " +
-  "count the warning, and as the DC they still send its alert";
 
 export function addHealthCommands(program: Command, cli: Cli): void {
   const health = withOutputAs(program.command("health"))
@@ -63,7 +58,7 @@ async function list(cli: Cli, { outputAs }: OutputOption): Promise<number> {
     (await client.getDocument(ACCEPTED_DOCUMENT))?.text,
     status.atMs,
   );
-  const conditions = conditionsOf(status);
+  const { conditions } = status;
   const verdict = verdictOf(conditions);
   const unused = acceptances.filter((one) => !conditions.some((found) => covers(one, found)));
   const moment = (atMs: number): string => localMomentText(atMs, status.atMs);
@@ -86,11 +81,7 @@ async function accept(
       EXIT.usage,
       `${kind} cannot be accepted. Expected one of: ${[...kinds].sort().join(", ")}`,
     );
-  const { conditions, node, nodes, resources, atMs, featureLevel } = await (
-    await cli.client()
-  ).status();
-  if (conditions === undefined)
-    throw new CommandFailure(EXIT.error, `${node} runs a release before 0.6.0: upgrade it first`);
+  const { conditions, nodes, resources, atMs } = await (await cli.client()).status();
   if (
     subject !== null &&
     ![...nodes.map(({ name }) => name), ...resources.flatMap(idsIn)].includes(subject)
@@ -108,7 +99,6 @@ async function accept(
     ? ""
     : ", although there is no such warning now";
   cli.printText(`Accepted ${what}${until}${note}. To undo: quorate health revoke ${what}`);
-  if (featureLevel < HEALTH_LEVEL) writeWarnings(cli, [UNFINISHED_UPGRADE]);
   return EXIT.ok;
 }
 

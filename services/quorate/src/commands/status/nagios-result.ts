@@ -1,5 +1,5 @@
 /** Computes the `quorate check` result: the verdict, its reasons and performance data. Pure. */
-import { type Condition, conditionsOf, isFault, recoveryRemark } from "@quorate/health";
+import { type Condition, isFault, recoveryRemark } from "@quorate/health";
 import { countResources, leavesOf } from "@quorate/status-view";
 import {
   type SimpleStatus,
@@ -9,7 +9,7 @@ import {
 import { type ClusterStatus, isParticipating } from "@quorate/wire";
 
 export function checkStatus(status: ClusterStatus): SimpleStatus {
-  const conditions = conditionsOf(status);
+  const { conditions } = status;
   const faults = conditions.filter(isFault);
   const nodesWith = (kind: string, list: readonly Condition[]): readonly string[] =>
     list.flatMap((one) => (one.kind === kind && one.node) || []);
@@ -31,7 +31,7 @@ export function checkStatus(status: ClusterStatus): SimpleStatus {
  * critical thresholds are left empty, because the check's result does not depend on thresholds.
  */
 function measuredValues(status: ClusterStatus): readonly string[] {
-  const { nodes, votes, problems = [], pendingFencing, failedOperations } = status;
+  const { nodes, votes, problems, pendingFencing, failedOperations } = status;
   const leaves = status.resources.flatMap(leavesOf);
   const of = (name: string, value: number, max: number): string => `${name}=${value};;;0;${max}`;
   return [

@@ -46,15 +46,14 @@ export function unmetCondition(goal: WaitGoal, status: ClusterStatus): string | 
   if (fencing !== undefined) return `${fencing.target} is being fenced`;
   if (phase !== "off" && phase !== "ready") return message;
   const wanted = status.resources.filter((one) => !isDisabled(one));
-  // `whyUnserved` judges the stopped resources. But a node before 0.6.0 has no conditions, and
-  // without a fence device all resources count as unmanaged
-  const isJudged = status.conditions?.every(({ kind }) => kind !== "no-fencing") === true;
+  // `whyUnserved` judges the stopped resources. But without a fence device, all count as unmanaged
+  const isJudged = status.conditions.every(({ kind }) => kind !== "no-fencing");
   const lackOf = isJudged ? troubleWithin : unmetResourceCondition;
   const unmet =
-    status.conditions?.find(isHold)?.text ??
+    status.conditions.find(isHold)?.text ??
     wanted.map(lackOf).find((text) => text !== null) ??
-    status.conditions?.find(({ kind }) => kind === "cluster-stop")?.summary ??
-    status.conditions?.find(blocksWork)?.summary;
+    status.conditions.find(({ kind }) => kind === "cluster-stop")?.summary ??
+    status.conditions.find(blocksWork)?.summary;
   // A resource is shown as started until its stop has ended
   return unmet ?? (status.isInTransition ? "actions are still in progress" : null);
 }
@@ -62,7 +61,7 @@ export function unmetCondition(goal: WaitGoal, status: ClusterStatus): string | 
 /** A resource whose stop is held still runs, which is all that `wait resource` asks. */
 function holdOf(resource: ResourceStatus, status: ClusterStatus): string | undefined {
   const names = [resource.id, resource.id.replace(/:\d+$/, "")];
-  const own = status.conditions?.find(
+  const own = status.conditions.find(
     (one) => isHold(one) && !isHeldByUser(one) && names.includes(one.resource!),
   );
   return own?.text ?? resource.children.map((one) => holdOf(one, status)).find((text) => text);

@@ -7,7 +7,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { unacceptedBlockers } from "./wait-blockers.ts";
 import { type WaitGoal, unmetCondition } from "./wait-goal.ts";
 import { fetchHolds } from "../../targets/hold-warnings.ts";
-import { fetchCopies, unacceptedFindings } from "../../targets/replicated-copies.ts";
+import { unacceptedFindings } from "../../targets/replicated-copies.ts";
 
 const TIMEOUT_MS = 60_000;
 /** `reboot` returns at once, and the node announces its leave only a moment later. */
@@ -125,13 +125,11 @@ async function whyHeld(
 async function whyUnserved(
   cli: Cli,
   { kind }: WaitGoal,
-  { conditions, resources, atMs }: ClusterStatus,
+  { resources, atMs }: ClusterStatus,
 ): Promise<string | null> {
   if (kind === "node" || kind === "resource") return null;
   const hasPrimaries = resources.some(isPromotable);
   if (!hasPrimaries && !resources.some(hasStoppedPart)) return null;
-  // A node before 0.6.0 offers no way to accept such a standby
-  if (conditions === undefined) return null;
   const [client, { planTransition }] = await Promise.all([
     cli.client(),
     import("@quorate/policy-engine"),
@@ -142,7 +140,7 @@ async function whyUnserved(
   if (!hasPrimaries) return null;
   const [blocker] = await unacceptedBlockers(client, decision, atMs);
   if (blocker !== undefined) return blocker.summary;
-  return unacceptedFindings(await fetchCopies(client)).find(blocksWork)?.summary ?? null;
+  return unacceptedFindings(await client.replication()).find(blocksWork)?.summary ?? null;
 }
 
 function hasStoppedPart({ disabled, nodes, children }: ResourceStatus): boolean {

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { type Cib, isTrue, repeatedLiveWarnings, serializeCib, withoutPlaces } from "@quorate/cib";
 import type { PreflightFinding } from "@quorate/client";
-import { DEFAULT_PORTS, FEATURE_LEVEL } from "@quorate/core";
+import { DEFAULT_PORTS } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import {
   type NodeNeed,
@@ -202,7 +202,7 @@ function failoverRows(
   nodes: readonly NodeNeed[],
   { twoNodeSteps }: TriedImport,
 ): readonly PreflightFinding[] {
-  const gaps = twoNodeGaps({ cib, featureLevel: FEATURE_LEVEL, nodes }) ?? [];
+  const gaps = twoNodeGaps({ cib, nodes }) ?? [];
   return twoNodeSteps.map((step): PreflightFinding => {
     const row = { check: "failover", node: null };
     const shared = gaps.find((gap) => !preventsFailover(gap) && twoNodeGapText(gap) === step);

@@ -67,7 +67,6 @@ function status(): ClusterStatus {
     atMs: NOW,
     dc: "n1",
     votes: { present: 3, expected: 5, needed: 3 },
-    featureLevel: 2,
     cibVersion: cib.version,
     lastChange: { atMs: NOW - 60_000, by: "root@n2" },
     nodes: [

@@ -22,7 +22,7 @@ import {
 import { visibleLine } from "@quorate/terminal";
 import { introducedIssues, refusals } from "@quorate/agent-discovery";
 import type { Issue } from "@quorate/core";
-import { ordersDeletions, refuseIfForbidden, replaceCib } from "../../targets/local-host.ts";
+import { refuseIfForbidden, replaceCib } from "../../targets/local-host.ts";
 import { warnOfUnfitTarget } from "../../targets/move-targets.ts";
 import { fetchNodeEvidence } from "../../targets/node-evidence.ts";
 import { perform } from "../../targets/perform-intents.ts";
@@ -69,7 +69,7 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
     const { plan, root, warnings } = await planned(cli, before, input);
     for (const text of warnings) say(`warning: ${text}`);
     if (plan.kind !== "edit") return plan;
-    if (plan.deletion !== undefined && isLive && (await ordersDeletions(target.client))) {
+    if (plan.deletion !== undefined && isLive) {
       const intents = [{ ...plan.deletion, waitSeconds: input.waitSeconds }];
       const request = { intents, refuses: "nothing", dryRun: false } as const;
       const { summary, version, issues } = await perform(cli, target, request).catch(asPcsFailure);

@@ -11,7 +11,6 @@ import {
 } from "@quorate/cli";
 import { effectOf } from "@quorate/policy-engine";
 import { effectJson, effectLines } from "../../output/render-effect.ts";
-import { checkChanges, ordersDeletions } from "../local-host.ts";
 import { inMemoryCluster } from "./in-memory-cluster.ts";
 
 interface DryRunOptions {
@@ -62,12 +61,12 @@ async function tryChange(
   const real = await cli.client();
   const before = await fetchCib(real);
   const nowMs = cli.environment.wallMs();
-  const tried = inMemoryCluster(real, before, nowMs, await ordersDeletions(real));
+  const tried = inMemoryCluster(real, before, nowMs);
   const say = (): void => {};
   const silent = { print: say, printText: say, printLine: say, printJson: say };
   const exit = await change({ ...cli, ...silent, client: async () => tried.client });
   if (exit !== EXIT.ok) return exit;
-  await checkChanges(real, tried.changes);
+  await real.cibCheck(tried.changes);
   const effect = effectOf(before, tried.simulated, nowMs);
   if (outputAs === "json") {
     cli.printJson({ ...effectJson(effect, nowMs), ...preview.facts });

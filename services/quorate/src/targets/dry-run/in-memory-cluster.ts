@@ -29,18 +29,13 @@ import { plannedByCommand } from "../planned-by-command.ts";
 
 export interface InMemoryCluster {
   readonly client: QuorateClient;
-  /** The changes that were made through `client`, for `checkChanges`. */
+  /** The changes that were made through `client`, for `cibCheck`. */
   readonly changes: ChangeCheck;
   readonly simulated: SimulatedReplica;
 }
 
-export function inMemoryCluster(
-  real: QuorateClient,
-  start: Cib,
-  nowMs: number,
-  ordersDeletions: boolean = false,
-): InMemoryCluster {
-  const simulated = simulatedReplica(start, nowMs, { ordersDeletions });
+export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number): InMemoryCluster {
+  const simulated = simulatedReplica(start, nowMs);
   const { replica, apply, settle } = simulated;
   const operations: CibOperation[] = [];
   const calls: ChangeCheck["calls"][number][] = [];
@@ -54,7 +49,7 @@ export function inMemoryCluster(
       return { xml: serializeCib(cib), version: cib.version, dc: null, haveQuorum: true };
     },
     async cibApply(operation, by) {
-      // A node before 0.5.0 cannot check a dry run, so its rules are applied here too
+      // Reject an invalid change before it is simulated
       const valid = admitCibOperation(replica, operation);
       if (!valid.ok) throw new QuorateError("QUORATE_CIB_INVALID", valid.error.join("\n"));
       apply((about) => ({ kind: "cib", ...about, by, operation }));

@@ -65,7 +65,7 @@ export async function automaticPackages(needs: PreflightNeeds): Promise<readonly
       `/usr/sbin/${name}`,
       ...STONITH_PLUGIN_DIRECTORIES.map((directory) => `${directory}/${name}`),
     ]),
-    ...(needs.alertAgents ?? []),
+    ...needs.alertAgents,
   ].filter((file) => file.startsWith("/") && existsSync(file));
   if (manager === null || files.length === 0) return [];
   return (await manager.automaticOwners(files)).toSorted();

@@ -1,6 +1,6 @@
 /** Implements `crm_resource --fail`, which makes the cluster recover a resource as if it failed. */
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
-import { FAILURE_REQUEST, FAILURE_REQUEST_LEVEL } from "@quorate/core";
+import { FAILURE_REQUEST } from "@quorate/core";
 import { historyOf } from "../mon/history.ts";
 import type { ToolContext } from "../tool.ts";
 import type { ResourceGiven } from "./parsed-flags.ts";
@@ -16,10 +16,6 @@ export async function fail(given: ResourceGiven, { cli, cibFile }: ToolContext):
   const [status, cib] = [await client.status(), await fetchCib(client)];
   if (resourcePath(cib.root, id).at(-1)?.name !== "primitive") {
     throw new CommandFailure(EXIT.usage, `${id} is not a primitive: name one of its members`);
-  }
-  if (status.featureLevel < FAILURE_REQUEST_LEVEL) {
-    const message = "--fail needs a finished upgrade: quorate upgrade finish";
-    throw new CommandFailure(EXIT.unavailable, message);
   }
   const node = knownNode(cib.root, given.value("node") ?? status.node);
   // The history of an anonymous clone has no instance numbers
