@@ -77,7 +77,7 @@ function writeControl({ version, root }: PackageBuild, architecture: string): vo
   write(join(root, "DEBIAN/control"), fill(read(`${TEMPLATES}/control`), values));
   write(join(root, "DEBIAN/md5sums"), sums);
   write(join(root, "DEBIAN/conffiles"), `/${NEEDRESTART}\n`);
-  for (const name of ["postinst", "prerm", "postrm"]) {
+  for (const name of ["preinst", "postinst", "prerm", "postrm"]) {
     write(join(root, "DEBIAN", name), fill(read(`${TEMPLATES}/${name}`), values));
     chmodSync(join(root, "DEBIAN", name), 0o755);
   }

@@ -142,12 +142,15 @@ export function checksums(root: string): string {
 }
 
 /**
- * Returns the shell code that replaces @ACTIVATE@ and @REMOVAL@ in the package's scripts. `sums`
- * comes from `checksums`, so that two builds of one version get different directories.
+ * Returns the shell code that replaces @CHECK@, @ACTIVATE@ and @REMOVAL@ in the package's scripts.
+ * `sums` comes from `checksums`, so that two builds of one version get different directories.
  */
 export function hooks(version: string, sums: string): Readonly<Record<string, string>> {
   const folder = `${version}-${digest("sha256", sums).slice(0, 8)}`;
   return {
+    CHECK: read("deploy/host/check-upgrade")
+      .replace(/^#!.*\n/, "")
+      .trimEnd(),
     ACTIVATE: fill(read("scripts/package/hooks/activate.sh"), { FOLDER: folder }).trimEnd(),
     REMOVAL: read("scripts/package/hooks/removal.sh").trimEnd(),
   };

@@ -73,6 +73,7 @@ function specText({ version, epoch, root }: PackageBuild, natsVersion: string): 
   return fill(read("scripts/package/rpm/quorate.spec"), {
     // rpm orders a tilde as dpkg does, and allows no hyphen at all
     VERSION: toDebianVersion(version).replaceAll("-", "."),
+    NPM_VERSION: version,
     NATS_VERSION: natsVersion,
     NODE_VERSION: output(node, ["--version"]).replace("v", ""),
     MAINTAINER,

@@ -58,14 +58,7 @@ for unit in "$folder"/deploy/systemd/*; do
     echo "Remove it, and put your changes into a drop-in: systemctl edit $name"
   fi
 done
-if [ -d /run/systemd/system ]; then
-  systemctl --system daemon-reload || :
-  # Services started by an earlier version lack the unit that makes the node leave before they stop
-  for name in membership policy-engine executor node watchdog; do
-    ! systemctl --quiet is-active "quorate-$name.service" ||
-      systemctl --no-block start "quorate-needs@$name.service" || :
-  done
-fi
+[ ! -d /run/systemd/system ] || systemctl --system daemon-reload || :
 
 if [ -n "$before" ] && [ "$before" != "$folder" ] && in_use "$before"; then
   echo "Services of Quorate that run use the old version until they are restarted."

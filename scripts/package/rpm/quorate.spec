@@ -42,9 +42,15 @@ The package includes the Node.js runtime and the nats-server that it needs.
 %install
 cp -al '%{quorate_files}/.' '%{buildroot}'
 
+%pre
+@CHECK@
+
 # Only at the end of the transaction has rpm removed the files of the previous version
 %posttrans
 set -e
+# zypper also runs this script for a refused package, if the user ignores the failure
+grep -qF '"version": "@NPM_VERSION@"' /usr/lib/quorate-package/package.json || exit 0
+
 @ACTIVATE@
 
 %preun

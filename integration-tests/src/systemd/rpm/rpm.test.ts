@@ -32,6 +32,7 @@ const [DNF_UPGRADE = "", ZYPPER_UPGRADE = "", DNF_BACK = "", ZYPPER_BACK = ""] =
   commandsOf("Upgrade the RPM");
 const [LEAVE = "", DNF_REMOVE = "", ZYPPER_REMOVE = "", DELETE = ""] = commandsOf("Remove the RPM");
 const TOOLS = "/usr/lib/quorate/deploy/crm-tools/install.sh";
+const CONFIG = "/etc/quorate/quorate.yaml";
 const EXECUTOR_PID = "systemctl show --property=MainPID quorate-executor";
 
 let cluster: ObservedCluster;
@@ -200,6 +201,26 @@ describe.runIf(HAS_MACHINES)("the RPM", { timeout: 20 * MINUTES }, () => {
     expect(await must("node1", "cat /usr/sbin/crm_*")).toBe("2\n");
     await must("node1", `${TOOLS} --divert && dnf remove -y pacemaker-cli`);
     expect(await must("node1", state)).toBe(ours);
+  });
+
+  test.each([
+    { tool: "dnf", name: "node1", upgrade: DNF_UPGRADE, back: DNF_BACK },
+    { tool: "zypper", name: "node3", upgrade: ZYPPER_UPGRADE, back: ZYPPER_BACK },
+  ])("is refused under $tool if a service could not start, unless forced", async (one) => {
+    const { name, upgrade, back } = one;
+    await replacePackageFile(name, newer);
+    await must(name, `cp -p ${CONFIG} good.yaml && printf 'note: K\\366ln\\n' >>${CONFIG}`);
+    const state = `rpm --query quorate; ls /usr/lib/quorate-versions; ${EXECUTOR_PID}`;
+    const before = await must(name, state);
+    const { code, stdout, stderr } = await run(name, upgrade);
+    expect(code).not.toBe(0);
+    expect(`${stdout}${stderr}`).toContain("is not valid UTF-8");
+    expect(await must(name, `rpm --verify quorate; ${state}`)).toBe(before);
+
+    await must(name, `touch /run/quorate-force-install && ${upgrade} && mv good.yaml ${CONFIG}`);
+    expect(await must(name, "quorate --version")).toBe(`${NEWER_RPM}\n`);
+    await replacePackageFile(name, file);
+    await must(name, back);
   });
 
   test("is upgraded and rolled back one node at a time, and nothing stops", async () => {

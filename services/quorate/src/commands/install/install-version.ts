@@ -140,10 +140,7 @@ async function useVersion(
     switchLink(paths.agents, `${CURRENT}/deploy/ocf`);
   const shipped = isSame ? directory : before;
   const units = await installUnits(directory, { units: paths.units, before: shipped });
-  // Releases up to 0.4.0, to which a rollback may return, have no generator
-  if (existsSync(join(directory, GENERATOR)))
-    switchLink(paths.generator, `${CURRENT}/${GENERATOR}`);
-  else rmSync(paths.generator, { force: true });
+  switchLink(paths.generator, `${CURRENT}/${GENERATOR}`);
   if (existsSync(dirname(paths.needrestart)) && existsSync(join(directory, NEEDRESTART))) {
     copyFileSync(join(directory, NEEDRESTART), paths.needrestart);
   }

@@ -4,6 +4,7 @@ import { setPriority } from "node:os";
 import { fileURLToPath } from "node:url";
 import { type Cli, CommandFailure, EXIT, addChangeAction } from "@quorate/cli";
 import type { Command } from "commander";
+import { checkUpgrade } from "./check-upgrade.ts";
 import type { Installed } from "./install-version.ts";
 import { runSystemProgram } from "../run-system-program.ts";
 
@@ -13,8 +14,6 @@ interface Options {
 }
 
 const RELOAD_MS = 60_000;
-const GUARD_UNIT = "quorate-needs@.service";
-const GUARDED_SERVICES = ["membership", "policy-engine", "executor", "node", "watchdog"];
 const PRIORITY = 10;
 
 export function addInstallCommand(program: Command, cli: Cli): void {
@@ -45,27 +44,14 @@ async function install(cli: Cli, { back = false, root }: Options): Promise<numbe
     paths: installPaths(root),
     printProgress: (text: string) => cli.printText(`${text} ...`),
   };
-  const installed = back
-    ? await installPrevious(options)
-    : await installVersion(fileURLToPath(new URL("..", import.meta.url)), options);
+  const source = fileURLToPath(new URL("..", import.meta.url));
+  if (root === "/" && !back) cli.environment.writeError(await checkUpgrade(source));
+  const installed = back ? await installPrevious(options) : await installVersion(source, options);
   const isReloaded =
     root !== "/" || installed.units.changed.length === 0 || (await systemctl("daemon-reload"));
-  if (root === "/" && installed.units.changed.includes(GUARD_UNIT)) await startGuards();
   cli.printText(report(installed, isReloaded));
   cli.note({ version: installed.version });
   return EXIT.ok;
-}
-
-/**
- * Starts the guard unit of each running service. A guard unit is a systemd unit that makes the node
- * leave the cluster before the service stops. A service that an earlier Quorate version started has
- * no running guard unit yet.
- */
-async function startGuards(): Promise<void> {
-  for (const name of GUARDED_SERVICES) {
-    if (!(await systemctl("is-active", "--quiet", `quorate-${name}.service`))) continue;
-    await systemctl("start", "--no-block", GUARD_UNIT.replace("@", `@${name}`));
-  }
 }
 
 async function systemctl(...args: readonly string[]): Promise<boolean> {
