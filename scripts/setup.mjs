@@ -15,11 +15,6 @@ const bin = join(projectDir, "node_modules", ".bin");
  * machine.
  */
 export const nodeBinary = join(bin, "node");
-/**
- * The path at which the systemd units of release 0.1.0 expect Node, if Quorate was installed by
- * copying the checkout.
- */
-const nodeOfUnits = join(projectDir, "node_modules", "node", "bin", "node");
 
 /**
  * The environment for child processes: the checkout's tools first in PATH, and no telemetry.
@@ -120,17 +115,15 @@ function skippedPackages(lock) {
  * deletes the link when it removes the Node package for the other CPU architecture.
  */
 export function linkNode() {
-  const links = [nodeBinary, nodeOfUnits].filter((link) => !existsSync(link));
+  if (existsSync(nodeBinary)) return;
   const target = join(projectDir, "node_modules", `node-linux-${process.arch}`, "bin", "node");
-  if (links.length > 0 && !existsSync(target))
+  if (!existsSync(target))
     fail(
       `Node 24 for ${process.platform} on ${process.arch} was not installed; the project runs on Linux, on x64 and arm64`,
     );
-  for (const link of links) {
-    mkdirSync(dirname(link), { recursive: true });
-    rmSync(link, { force: true }); // a dangling link may exist
-    symlinkSync(relative(dirname(link), target), link);
-  }
+  mkdirSync(bin, { recursive: true });
+  rmSync(nodeBinary, { force: true }); // a dangling link may exist
+  symlinkSync(relative(bin, target), nodeBinary);
 }
 
 /** Compiles the project incrementally. */

@@ -1,4 +1,4 @@
-/** Changes three nats-servers from the routes of release 0.6.0 to single routes, and one back. */
+/** Changes three nats-servers from the stored settings of release 0.6.0 to single routes. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -43,7 +43,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-test("each upgraded server has one route for each peer, whatever the peer's release", async () => {
+test("each upgraded server has one route for each peer, whatever the peer's settings", async () => {
   for (const at of NODES.keys()) await startWithPools(at);
   await expectMesh([8, 8, 8]);
   for (const at of NODES.keys()) {
@@ -51,15 +51,13 @@ test("each upgraded server has one route for each peer, whatever the peer's rele
     await restart(at);
     await expectMesh(at === 0 ? [2, 5, 5] : [2, 2, 2]);
   }
-  await startWithPools(0);
-  await expectMesh([2, 2, 2]);
 });
 
-test("nats-server 2.9 starts and reloads with the same file, beside both releases", async () => {
-  for (const at of [0, 1]) await write(at);
+test("nats-server 2.9 starts and reloads with the same file", async () => {
+  for (const at of NODES.keys()) await write(at);
   await restart(0, "bookworm");
   await restart(1);
-  await startWithPools(2);
+  await restart(2);
   await expectMesh([2, 2, 2]);
   for (const [at, { pid }] of servers) {
     process.kill(pid, "SIGHUP");

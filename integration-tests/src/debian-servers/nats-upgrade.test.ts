@@ -1,9 +1,8 @@
 /**
- * Replaces the nats-server of Debian 12 with that of Debian 13 and back, through
- * bin/quorate-bus-server. The test plays the role of systemd.
+ * Replaces the nats-server of Debian 12 with that of Debian 13, through bin/quorate-bus-server. The
+ * test plays the role of systemd.
  */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,8 +15,10 @@ import { debianServer, enableLoopback } from "./packages.ts";
 
 const LAUNCHER = join(import.meta.dirname, "../../../bin/quorate-bus-server");
 const POLL = { timeout: 60_000, interval: 200 };
-const HAS_MOUNTS = process.env["QUORATE_TEST_KIND"] === "namespaces";
 const [OLD, NEW] = ["bookworm", "trixie"];
+/** Makes the copy that releases 0.6.0 to 0.8.0 made of a store of version 2.9. */
+const COPY_STORE = `mkdir store0/upgraded; cp -R store0/jetstream store0/upgraded; cd store0/jetstream
+find . -type f -printf '%p %s\\n' -name '*.idx' -exec cksum {} + | LC_ALL=C sort | cksum >../upgraded/source`;
 
 const servers = new Map<number, ChildProcess>();
 let dir: string;
@@ -35,16 +36,15 @@ beforeEach(() => {
 afterEach(async ({ task }) => {
   for (const at of servers.keys()) await stop(at);
   if (task.result?.state === "fail") process.stderr.write(log);
-  run("! mountpoint -q store0 || umount --lazy store0");
   rmSync(dir, { recursive: true, force: true });
 });
 
-test("an upgrade keeps events and consumers, and the old store stays as it is", async () => {
+test("a store that an earlier release has copied lives on in the copy", async () => {
   await begin(1);
   await stop(0);
+  run(COPY_STORE);
   const files = "find store0/jetstream -type f -exec cksum {} + | sort";
   const before = run(files);
-  run("mkdir -p store0/upgraded/jetstream/left-by-an-interrupted-copy");
   await restart(0, NEW);
   await expectArchive(3);
   await publish(4);
@@ -59,72 +59,35 @@ test("an upgrade keeps events and consumers, and the old store stays as it is", 
   await expectArchive(4);
 });
 
-test("a single server rolls back to its old store, which the next upgrade copies again", async () => {
+test("a copy is dropped if a server has used the original since", async () => {
   await begin(1);
-  await restart(0, NEW);
-  await publish(4);
+  await stop(0);
+  run(COPY_STORE);
   await restart(0, OLD);
-  await expectArchive(3);
-  for (const sequence of [4, 5]) await publish(sequence);
+  await publish(4);
   await restart(0, NEW);
-  await expectArchive(5);
-});
-
-test("a store of the new version is not copied", async () => {
-  await begin(1, NEW);
-  await restart(0, NEW);
-  await expectArchive(3);
+  await expectArchive(4);
   expect(existsSync(join(dir, "store0/upgraded"))).toBe(false);
 });
 
-test.runIf(HAS_MOUNTS)(
-  "without room for the copy, the bus runs and the archive waits",
-  async () => {
-    run("mkdir store0; mount -t tmpfs -o size=50m none store0");
-    await begin(1);
-    run("fallocate -l 25M store0/jetstream/large");
-    await restart(0, NEW);
-    await expect.poll(() => log, POLL).toMatch(/cannot take a copy[^]*Server is ready/);
-    run("mount -o remount,size=200m store0");
-    await expect.poll(() => servers.get(0)!.signalCode, POLL).toBe("SIGKILL");
-    await restart(0, NEW);
-    await expectArchive(3);
-  },
-);
+test("an interrupted copy is never used", async () => {
+  await begin(1);
+  run("mkdir -p store0/upgraded/jetstream");
+  await restart(0, NEW);
+  await expectArchive(3);
+});
 
-test("three servers are upgraded one at a time, and rolled back together", async () => {
+test("three servers are upgraded one at a time, and keep events and consumers", async () => {
   await begin(3);
-  let count = 3;
-  const steps = [
-    [0, NEW],
-    [0, OLD],
-    [0, NEW],
-    [1, NEW],
-    [2, NEW],
-  ] as const;
-  for (const [at, suite] of steps) {
-    await restart(at, suite);
-    count += 1;
-    await publish(count);
-    await expectArchive(count);
+  for (const at of [0, 1, 2]) {
+    await restart(at, NEW);
+    await publish(4 + at);
+    await expectArchive(4 + at);
   }
-  // After 8 MiB, or two minutes, the new servers write a snapshot that 2.9 cannot apply
-  const filler = randomBytes(700_000).toString("base64");
-  for (let sent = 0; sent < 12; sent += 1) await ask("event", { filler });
-
-  for (const at of [0, 1, 2]) await stop(at);
-  const rolledBackAt = log.length;
-  for (const at of [2, 0]) await restart(at, OLD);
-  // Otherwise the two older replicas could elect one of themselves
-  await expect.poll(() => log.slice(rolledBackAt), POLL).toContain("new stream leader");
-  await restart(1, OLD);
-  await expectArchive(count - 1);
-  await publish(count);
-  await expectArchive(count);
 });
 
 /** Starts the servers, with three events and a consumer that has received the first. */
-async function begin(count: number, suite = OLD): Promise<void> {
+async function begin(count: number): Promise<void> {
   addresses = (await freePorts(2 * count)).map((port) => `127.0.0.1:${port}`);
   const routes = addresses.slice(count);
   mkdirSync(join(dir, "credentials"));
@@ -133,7 +96,7 @@ async function begin(count: number, suite = OLD): Promise<void> {
     const own = { name: `n${at}`, cluster: "c", storeDir: join(dir, `store${at}`) };
     writeFileSync(join(dir, `${at}.conf`), natsServerConfig({ ...own, ...network }));
     writeFileSync(join(dir, `credentials/${at}.conf`), `include ../${at}.conf`);
-    await restart(at, suite);
+    await restart(at, OLD);
   }
   await ask("$JS.API.STREAM.CREATE.E", { name: "E", subjects: ["event"], num_replicas: count });
   const config = { durable_name: "C", ack_policy: "explicit", ack_wait: 3_600e9 };
