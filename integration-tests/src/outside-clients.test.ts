@@ -112,10 +112,7 @@ describe.runIf(clients !== null).each([2, 3])(
       expect(modes).toEqual([0o600, 0o600, 0o600, 0o600]);
     });
 
-    test("grpcurl checks the health and reads the status, but only in its role", async ({
-      skip,
-    }) => {
-      skip(OLD !== "", "the last release has no reflection");
+    test("grpcurl checks the health and reads the status, but only in its role", async () => {
       const { stdout, stderr } = await run("sh", "-e", example("check.sh"));
       expect(stderr + stdout).toMatch(/^\{\n +"status": "SERVING"[^]*"haveQuorum": true/);
       const address = `${cluster.machine(victim).place.address}:7421`;

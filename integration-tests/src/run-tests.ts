@@ -26,6 +26,7 @@ import {
   needsLastRelease,
   needsHypervisor,
   needsPacemaker,
+  needsRefusedRelease,
   needsRelease,
   needsRpm,
   needsSystemdMachines,
@@ -34,7 +35,7 @@ import {
   needsUmlMachines,
   testFiles,
 } from "./test-files.ts";
-import { LAST_RELEASE, OLD_BUS_RELEASE, makeOldPackage } from "./systemd/bus/old-package.ts";
+import { LAST_RELEASE, REFUSED_RELEASE, makeOldPackage } from "./systemd/bus/old-package.ts";
 import { makeRelease, testRelease } from "./release/test-release.ts";
 import { makeFreshImage } from "./systemd/release/fresh-image.ts";
 import { makeGroupOfRun } from "./systemd/machines/control-group.ts";
@@ -136,7 +137,7 @@ function makeMachineImages(files: readonly string[]): void {
     return;
   }
   if (!hasControlGroup()) return;
-  if (files.includes("src/systemd/bus/upgrade.test.ts")) makeOldPackage(dir, OLD_BUS_RELEASE);
+  if (files.some(needsRefusedRelease)) makeOldPackage(dir, REFUSED_RELEASE);
   if (files.some(needsLastRelease)) makeOldPackage(dir, LAST_RELEASE);
   if (testRelease() !== null) {
     for (const file of files.filter(needsRelease))

@@ -64,7 +64,12 @@ export function needsDebianPackage(file: string): boolean {
 
 /** True if the file installs the Debian package of the last release. */
 export function needsLastRelease(file: string): boolean {
-  return /^src\/systemd\/(bus\/last-release|database-steps\/upgrade)\.test\.ts$/.test(file);
+  return /^src\/systemd\/(bus\/\w+-release|database-steps\/upgrade)\.test\.ts$/.test(file);
+}
+
+/** True if the file installs the Debian package of the release before the last one. */
+export function needsRefusedRelease(file: string): boolean {
+  return file === "src/systemd/bus/refused-release.test.ts";
 }
 
 /** True if the file tests the folder of `npm run release`. */

@@ -1,6 +1,6 @@
 /**
- * During a rolling upgrade from an older release, every recipient must get every event exactly
- * once. Run it with `npm run test:upgrade`, which first builds the old releases.
+ * During a rolling upgrade from the last release, every recipient must get every event exactly
+ * once. Run it with `npm run test:upgrade`, which first builds that release.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -21,14 +21,8 @@ import {
 } from "./testbed/rolling-upgrade.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
-/** The version of the old release, such as "0.3.0". */
+/** The version of the last release. */
 const OLD_VERSION = process.env["QUORATE_OLD_VERSION"] ?? "";
-/** How the status shows the releases that do not report their own version. */
-const MISREPORTED_VERSIONS: Readonly<Record<string, string>> = {
-  "0.1.0": "unknown",
-  "0.2.0": "unknown",
-  "0.3.0": "0.1.0",
-};
 const NODES = ["node1", "node2", "node3"];
 const TYPE = "test.note";
 const EVENT_EVERY_MS = 100;
@@ -44,7 +38,7 @@ const old = new Set(NODES);
 describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
   beforeAll(async () => {
     const released = oldRelease({ QUORATE_PATHS_OCF_AGENTS: join(OLD, "deploy", "ocf") });
-    // The layout that all releases have; systemd/bus/upgrade upgrades an encrypted cluster
+    // systemd/bus/last-release.test.ts upgrades an encrypted cluster
     cluster = await startTestCluster({
       secure: false,
       nodes: NODES.length,
@@ -122,8 +116,7 @@ async function restart(node: string): Promise<void> {
 
 /** Checks the status while only node1 is upgraded. */
 async function expectMixedVersions(): Promise<void> {
-  const reported = MISREPORTED_VERSIONS[OLD_VERSION] ?? OLD_VERSION;
-  const line = `Versions: ${programVersion()} on node1; ${reported} on node2, node3\n`;
+  const line = `Versions: ${programVersion()} on node1; ${OLD_VERSION} on node2, node3\n`;
   const status = async (): Promise<string> => (await cluster.cli("node1", "status", "-1")).stdout;
   await expect.poll(status, { timeout: STEP_TIMEOUT_MS, interval: 500 }).toContain(line);
   const { stdout } = await cluster.cli("node1", "status", "--output-as", "json");

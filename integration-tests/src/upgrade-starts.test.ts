@@ -2,7 +2,7 @@
  * Upgrades a cluster of the last release while every node is starting a group. The start of the
  * group's disk lasts across a step of the upgrade. The start of its server is planned before that
  * step, and sent after it. The agents' own record of their calls shows any second copy or restart.
- * Run it with `npm run test:upgrade`, which first builds the old releases.
+ * Run it with `npm run test:upgrade`, which first builds that release.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,6 +1,5 @@
 // The catalogue of test suites. Every test file belongs to a suite, which suites.test.ts checks.
 import { globSync } from "node:fs";
-import { selectReleases } from "../old-release.mjs";
 import { fail, projectDir } from "../setup.mjs";
 import { countSeeds, countVerdict, countVitest, countCases } from "./counts.mjs";
 import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
@@ -143,12 +142,7 @@ const CI = [
     ...clusters("short-upgrade", "a rolling upgrade from the last release", 120, [
       "upgrade-events",
     ]),
-    command: () => [
-      "node",
-      "scripts/test-upgrade.mjs",
-      "--short",
-      selectReleases([]).at(-1).version,
-    ],
+    command: () => ["node", "scripts/test-upgrade.mjs", "--short"],
     partOf: "upgrade",
   },
   machines("debian-package", "the Debian package and its page", 190, ["systemd/debian-package"]),
@@ -280,9 +274,8 @@ const SYSTEM = [
     env: { QUORATE_TEST_BUS_ROUNDS: "20" },
     isRepetition: true,
   },
-  machines("bus-upgrade", "nats-server from 0.5.0, and back", 400, ["systemd/bus/upgrade"]),
-  machines("installed-upgrade", "the last release's package, upgraded and back", 400, [
-    "systemd/bus/last-release",
+  machines("installed-upgrade", "the last release's package, upgraded and back", 600, [
+    "systemd/bus/{last,refused}-release",
   ]),
   machines("bus-disk", "the event archive's disk fails, under systemd", 240, ["systemd/bus-disk"]),
   machines("fence-agents", "Debian's fence agents in a running cluster", 330, ["fence-agents/*"]),
@@ -464,8 +457,8 @@ const SYSTEM = [
     isExclusive: true,
   },
   {
-    ...clusters("upgrade", "rolling upgrades from every release", 820, [
-      "upgrade{,-events,-liveness,-starts}",
+    ...clusters("upgrade", "rolling upgrades from the last release", 500, [
+      "upgrade-{events,liveness,starts}",
     ]),
     command: () => ["node", "scripts/test-upgrade.mjs"],
   },

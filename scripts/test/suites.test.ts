@@ -1,6 +1,9 @@
 import { globSync } from "node:fs";
 import { expect, test } from "vitest";
-import { LAST_RELEASE } from "../../integration-tests/src/systemd/bus/old-package.ts";
+import {
+  LAST_RELEASE,
+  REFUSED_RELEASE,
+} from "../../integration-tests/src/systemd/bus/old-package.ts";
 import { selectReleases } from "../old-release.mjs";
 import { projectDir } from "../setup.mjs";
 import { GROUPS, SUITES, filesOf, named } from "./suites.mjs";
@@ -24,16 +27,14 @@ test.each(SUITES.filter(({ partOf }) => partOf))("$name is a part of $partOf", (
   expect(named(suite.partOf).flatMap(filesOf)).toEqual(expect.arrayContaining(filesOf(suite)));
 });
 
-test("the step names of version 0.3.0 still select something", () => {
-  const steps = `types lint contracts licences docs unit simulation integration year disturbances
-    debian-package chaos chaos-notify bare-machine quick`.split(/\s+/);
+test("no two suites or groups have the same name", () => {
   const known = [...SUITES.map(({ name }) => name), ...Object.keys(GROUPS)];
-  expect(known).toEqual(expect.arrayContaining(steps));
   expect(new Set(known).size).toBe(known.length);
 });
 
 test("the installed upgrade starts from the last release", () => {
-  expect(LAST_RELEASE).toBe(selectReleases([]).at(-1).commit);
+  const commits = selectReleases([]).map(({ commit }) => commit);
+  expect([REFUSED_RELEASE, LAST_RELEASE]).toEqual(commits.slice(-2));
 });
 
 test("npm test needs no root", () => {

@@ -78,10 +78,7 @@ describe.runIf(programs !== null && process.env[OLD_IMAGES_MADE] === "1")(
   LONG,
   () => {
     beforeAll(async () => {
-      // The containers of that release race for the key file, unless one of them starts first
-      const first = "docker-compose run --rm --entrypoint sh membership";
-      const start = `${first} -c '. /usr/lib/quorate-container/prepare.sh; prepare_node' && ${START}`;
-      cluster = await startHostCluster(programs, { composeFile: oldComposeFile(), start });
+      cluster = await startHostCluster(programs, { composeFile: oldComposeFile(), start: START });
     }, LONG.timeout);
     afterAll(() => cluster?.close(), LONG.timeout);
 

@@ -18,10 +18,9 @@ import { repackAs, versionOf } from "./repack-package.ts";
 const MINUTES = 60_000;
 const NODES = ["node1", "node2", "node3"];
 const PAGE = readFileSync(join(installation.root, "docs", "install.md"), "utf8");
-const OLDER = readFileSync(join(installation.root, "docs/reference/older-releases.md"), "utf8");
 const [INSTALL = ""] = commandsOf(PAGE, "Install the Debian package");
 const [UPGRADE = "", GO_BACK = ""] = commandsOf(PAGE, "Upgrade the Debian package");
-const RESTART = commandsOf(OLDER, "Releases before 0.4.0").join("\n");
+const RESTART = "quorate upgrade restart";
 const [LEAVE = "", REMOVE = "", PURGE = "", FORGET = ""] = commandsOf(
   PAGE,
   "Remove the Debian package",

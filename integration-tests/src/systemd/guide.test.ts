@@ -21,15 +21,10 @@ import {
 const [INSTALL, UPGRADE, REMOVE] = sectionsOf("docs/install.md").filter(({ title }) =>
   title.endsWith("the npm package"),
 );
-const RESTART_BY_HAND = sectionsOf("docs/reference/older-releases.md").find(
-  ({ title }) => title === "Releases before 0.4.0",
-);
 const SECTIONS = [
   INSTALL!,
   ...sectionsOf("docs/operations.md").flatMap((section) =>
-    section.title === "Upgrading a running cluster"
-      ? [UPGRADE!, section, RESTART_BY_HAND!]
-      : [section],
+    section.title === "Upgrading a running cluster" ? [UPGRADE!, section] : [section],
   ),
 ];
 

@@ -1,5 +1,4 @@
 /** Sets Quorate up as its guide does, with `quorate init` and `quorate join`, and observes it. */
-import { CRASH_REPORTS_LEVEL } from "@quorate/core";
 import { initAndJoin } from "../../systemd/machines/init-and-join.ts";
 import type { ObservedCluster } from "../../systemd/machines/observed-cluster.ts";
 import { until } from "../../testbed/until.ts";
@@ -34,8 +33,6 @@ export async function startQuorate(
       await quorate("resource clear web");
     },
     async enableCrashReports() {
-      // The commit of `--against` may be older than this feature
-      if ((await cluster.status()).featureLevel < CRASH_REPORTS_LEVEL) return;
       // `quorate crash-reports enable` sets this too, but fails without the netconsole module
       await quorate("property set crash-reports=true");
     },

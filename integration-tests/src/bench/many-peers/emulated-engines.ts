@@ -4,7 +4,7 @@
  * real node, acknowledge its log entries and run no resources. An emulated node can later take over
  * as leader.
  */
-import { type NodeName, busSubjects } from "@quorate/core";
+import { FEATURE_LEVEL, type NodeName, busSubjects } from "@quorate/core";
 import type { Packet } from "@quorate/policy-engine";
 import type { Message } from "@quorate/raft";
 import type { Bus } from "@quorate/runtime";
@@ -106,7 +106,7 @@ function headOf(
   node: NodeName,
   {
     clusterId,
-    featureLevel = 1,
+    featureLevel = FEATURE_LEVEL,
     changedAt,
   }: Pick<Packet, "clusterId" | "featureLevel" | "changedAt">,
 ): Pick<Packet, "clusterId" | "featureLevel" | "changedAt" | "storeId"> {

@@ -3,6 +3,7 @@ import { FEATURE_LEVEL } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { ADDRESS } from "../machines/node-config-files.ts";
 import {
+  INSTALL,
   LIMIT_MS,
   NODES,
   POLL,
@@ -17,9 +18,11 @@ import {
 } from "./old-cluster.ts";
 import { LAST_RELEASE } from "./old-package.ts";
 
+const STORE_CHECKSUM = "sha256sum /var/lib/quorate/policy-engine/data.mdb";
+
 // Skipped without root or the release's commit
 describe.runIf(canInstall(LAST_RELEASE))("the last release", { timeout: LIMIT_MS }, () => {
-  useOldCluster(LAST_RELEASE);
+  useOldCluster();
 
   test("is encrypted, and has separate services", async () => {
     expect(await must("node1", "cat /etc/quorate/quorate.yaml")).toMatch(/^\s*secure: true/m);
@@ -44,6 +47,20 @@ describe.runIf(canInstall(LAST_RELEASE))("the last release", { timeout: LIMIT_MS
   });
 
   test("no resource was touched, and no warning is left", expectNothingTouched);
+
+  test("the last release now refuses the store, and leaves it unchanged", async () => {
+    await must("node3", `systemctl stop quorate.target && ${INSTALL} ./old.deb`);
+    const before = await must("node3", STORE_CHECKSUM);
+    const start = "timeout 120 /usr/lib/quorate/bin/quorate-policy-engine";
+    const { code, stdout, stderr } = await cluster.machine("node3").run(start, LIMIT_MS);
+    expect(`${stdout}${stderr}`).toMatch(/level|format/);
+    expect([0, 124]).not.toContain(code);
+    expect(await must("node3", STORE_CHECKSUM)).toBe(before);
+
+    await must("node3", `${INSTALL} ./quorate_*.deb && systemctl start quorate.target`);
+    await expectAllEvents();
+    expect(cluster.fencings()).toEqual([]);
+  });
 
   test("the address fails over after a power cut", async () => {
     const [active] = await holders(NODES);

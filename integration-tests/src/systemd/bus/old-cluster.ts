@@ -1,44 +1,27 @@
 /**
- * Three Debian 12 machines that an earlier release's package has set up: encrypted, with separate
+ * Three Debian 12 machines that the last release's package has set up: encrypted, with separate
  * services. A client uses their web server, and a webhook receives their events.
  */
 import { copyFileSync, existsSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { eventId, isOutdatedNatsServer } from "@quorate/core";
+import { join } from "node:path";
+import { eventId } from "@quorate/core";
 import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import type { SystemdMachine } from "../machines/machine.ts";
 import { TEST_ADDRESS } from "../machines/network.ts";
 import { ADDRESS } from "../machines/node-config-files.ts";
 import { type ObservedCluster, observe } from "../machines/observed-cluster.ts";
 import { PAGE } from "../machines/shared-disk.ts";
 import { HAS_MACHINES, makeSystemdMachines } from "../machines/systemd-machines.ts";
 import { CREATE_FENCE_DEVICE, initAndJoin } from "../machines/init-and-join.ts";
-import {
-  archivedEvents,
-  currentReplicas,
-  hasJoinedWithStream,
-  serverVersion,
-} from "./inspect-bus.ts";
-import { oldPackage } from "./old-package.ts";
+import { archivedEvents, currentReplicas } from "./inspect-bus.ts";
+import { LAST_RELEASE, oldPackage } from "./old-package.ts";
 
 export const LIMIT_MS: number = 15 * 60_000;
 export const POLL = { timeout: 180_000, interval: 1_000 };
 export const NODES: readonly string[] = ["node1", "node2", "node3"];
 export const INSTALL = "apt install -y --no-install-recommends --allow-downgrades";
 export const ROLL_BACK: string = `${INSTALL} ./old.deb && quorate upgrade restart`;
-export const RESTART_BUS = "systemctl restart quorate-nats-server";
-
-const STORE = "/var/lib/quorate-nats/jetstream";
-const DROP_IN = "/run/systemd/system/quorate-nats-server.service.d/empty-store.conf";
-/**
- * Up to 0.7.0, the first server may bring its events into the replicated stream, whose other
- * replicas then lack them. This makes the old release start from equal replicas.
- */
-const EMPTY_STORE_AT_JOIN = `mkdir -p ${dirname(DROP_IN)} && cat >${DROP_IN} <<'END'
-[Service]
-ExecStartPre=/bin/sh -c 'ls -d ${STORE}/*/_js_ || rm -rf ${STORE}/*/streams'
-END
-systemctl daemon-reload`;
 
 export let cluster: ObservedCluster;
 let webhook: WebhookSink;
@@ -52,7 +35,7 @@ export function canInstall(commit: string): boolean {
 }
 
 /** Registers the hooks of the cluster, and the test that sets it up. */
-export function useOldCluster(commit: string): void {
+export function useOldCluster(): void {
   beforeAll(async () => {
     cluster = observe(await makeSystemdMachines({ machines: 3, quorate: "Debian package" }));
   }, LIMIT_MS);
@@ -62,7 +45,7 @@ export function useOldCluster(commit: string): void {
   });
 
   test("is set up", async () => {
-    await setUp(commit);
+    await setUp();
     start = cluster.events.mark();
     await expectAllEvents();
     cluster.pollingClient.forget();
@@ -81,24 +64,33 @@ export async function expectNothingTouched(): Promise<void> {
   expect(waitMs).toBeLessThan(10_000);
 }
 
-async function setUp(commit: string): Promise<void> {
-  webhook = await startWebhookSink({ address: TEST_ADDRESS });
-  const install = async (node: string): Promise<void> => {
-    await cluster.machine(node).powerOn();
-    copyFileSync(oldPackage(commit), join(cluster.machine(node).root, "root/old.deb"));
-    await must(node, `${INSTALL} ./old.deb nginx-light`);
-    await must(node, `echo '${PAGE}' >/var/www/html/index.html`);
+/** Puts a release's package into root's home directory, as old.deb, and installs it. */
+export async function installRelease(machine: SystemdMachine, commit: string): Promise<void> {
+  copyFileSync(oldPackage(commit), join(machine.root, "root/old.deb"));
+  await machine.must(`${INSTALL} ./old.deb`, LIMIT_MS);
+}
+
+/** Creates a cluster of a release, with a fence device and the address of a web server. */
+export async function startRelease(observed: ObservedCluster, commit: string): Promise<void> {
+  const machines = [...observed.machines.values()];
+  const install = async (machine: SystemdMachine): Promise<void> => {
+    await machine.powerOn();
+    await installRelease(machine, commit);
+    await machine.must(`${INSTALL} nginx-light`, LIMIT_MS);
+    await machine.must(`echo '${PAGE}' >/var/www/html/index.html`);
   };
-  await Promise.all(NODES.map(install));
-  const beforeJoin = `${CREATE_FENCE_DEVICE} && ${EMPTY_STORE_AT_JOIN}`;
-  await initAndJoin([...cluster.machines.values()], { beforeJoin });
-  await cluster.settled();
-  expect(await hasJoinedWithStream(cluster.machine("node1"))).toBe(false);
-  // The manual's advice for an old server
-  if (await hasOldServer("node1")) for (const node of NODES) await must(node, RESTART_BUS);
+  await Promise.all(machines.map(install));
+  await initAndJoin(machines, { beforeJoin: CREATE_FENCE_DEVICE });
+  await observed.settled();
+  const address = `ocf:quorate:IPaddr2 ip=${ADDRESS} cidr_netmask=24`;
+  await observed.machine("node1").must(`quorate resource create address ${address}`, LIMIT_MS);
+  await observed.settled();
+}
+
+async function setUp(): Promise<void> {
+  webhook = await startWebhookSink({ address: TEST_ADDRESS });
+  await startRelease(cluster, LAST_RELEASE);
   await expect.poll(() => currentReplicas(cluster.machine("node1")), POLL).toBeGreaterThan(0);
-  await must("node1", `rm ${DROP_IN} && systemctl daemon-reload`);
-  await cluster.settled();
   const hook = {
     name: "hook",
     kind: "webhook",
@@ -106,14 +98,11 @@ async function setUp(commit: string): Promise<void> {
     match: ["*"],
   };
   await must("node1", `echo '${JSON.stringify(hook)}' >hook.yaml && quorate notify add hook.yaml`);
-  const address = `ocf:quorate:IPaddr2 ip=${ADDRESS} cidr_netmask=24`;
-  await must("node1", `quorate resource create address ${address}`);
   await cluster.settled();
 }
 
 export async function upgrade(node: string): Promise<void> {
   await must(node, `${INSTALL} ./quorate_*.deb && quorate upgrade restart`);
-  expect(await hasOldServer(node)).toBe(false);
   expect(await must(node, "quorate upgrade restart --dry-run")).not.toContain("Would restart");
   await expectAllEvents();
 }
@@ -141,10 +130,6 @@ export async function expectAllEvents(): Promise<void> {
     expect(await currentReplicas(first)).toBe(NODES.length);
     return ids;
   }, POLL);
-}
-
-export async function hasOldServer(node: string): Promise<boolean> {
-  return isOutdatedNatsServer(await serverVersion(cluster.machine(node)));
 }
 
 export function must(node: string, command: string): Promise<string> {

@@ -6,9 +6,9 @@ import { installation } from "@quorate/fixtures/installation";
 import { withoutNpm } from "../machines/image-shell.ts";
 
 /** scripts/test/suites.test.ts keeps this current. */
-export const LAST_RELEASE = "05fe54b2";
-/** Release 0.5.0 was the last one that ran Debian's own nats-server. */
-export const OLD_BUS_RELEASE = "6ce7c0d3";
+export const LAST_RELEASE = "d37b3ed7";
+/** The release before that one, whose running nodes must refuse this version. */
+export const REFUSED_RELEASE = "05fe54b2";
 const BUILD_MS = 30 * 60_000;
 
 export function oldPackage(commit: string): string {

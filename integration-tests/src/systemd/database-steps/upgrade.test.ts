@@ -1,14 +1,12 @@
 /** Upgrades a database cluster of the last release node by node, while a client commits. */
 import { execFileSync } from "node:child_process";
-import { copyFileSync } from "node:fs";
-import { join } from "node:path";
 import { installation } from "@quorate/fixtures/installation";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { makeWorkstation } from "../../databases/client-machine.ts";
 import { FENCING } from "../../databases/database-cluster.ts";
 import { MARIADB, POSTGRESQL } from "../../databases/sql-servers.ts";
-import { INSTALL, LIMIT_MS, canInstall } from "../bus/old-cluster.ts";
-import { LAST_RELEASE, oldPackage } from "../bus/old-package.ts";
+import { INSTALL, LIMIT_MS, canInstall, installRelease } from "../bus/old-cluster.ts";
+import { LAST_RELEASE } from "../bus/old-package.ts";
 import { initAndJoin } from "../machines/init-and-join.ts";
 import { observe } from "../machines/observed-cluster.ts";
 import { makeSystemdMachines } from "../machines/systemd-machines.ts";
@@ -72,8 +70,7 @@ async function startOldSite() {
   await Promise.all(
     machines.map(async (machine) => {
       await machine.powerOn();
-      copyFileSync(oldPackage(LAST_RELEASE), join(machine.root, "root/old.deb"));
-      await machine.must(`${INSTALL} ./old.deb`, LIMIT_MS);
+      await installRelease(machine, LAST_RELEASE);
     }),
   );
   await initAndJoin(machines, {});
