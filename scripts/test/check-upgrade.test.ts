@@ -16,7 +16,7 @@ const OVERRIDE = "run/quorate-force-install";
 /** Prints the file units/UNIT. A pending stop job removes the files when it is listed. */
 const SYSTEMCTL = `case $1 in
 show) cat "units/$3" 2>/dev/null || printf 'MainPID=0\\nActiveState=inactive\\n' ;;
-list-jobs) [ ! -e stopping ] || { rm -r stopping units; echo "7 quorate-node.service stop running"; } ;;
+list-jobs) [ ! -e stopping ] || { rm -r stopping units; echo "7 quorate-node stop"; } ;;
 esac`;
 
 let root: string;
@@ -161,7 +161,7 @@ function writeProgram(path: string, script: string): void {
   write(path, `#!/bin/sh\n${script}\n`);
 }
 
-function write(path: string, content: string | Buffer): void {
+function write(path: string, content: string | Uint8Array): void {
   mkdirSync(dirname(join(root, path)), { recursive: true });
   writeFileSync(join(root, path), content, { mode: 0o755 });
 }

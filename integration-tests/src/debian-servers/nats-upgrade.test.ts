@@ -17,8 +17,10 @@ const LAUNCHER = join(import.meta.dirname, "../../../bin/quorate-bus-server");
 const POLL = { timeout: 60_000, interval: 200 };
 const [OLD, NEW] = ["bookworm", "trixie"];
 /** Makes the copy that releases 0.6.0 to 0.8.0 made of a store of version 2.9. */
-const COPY_STORE = `mkdir store0/upgraded; cp -R store0/jetstream store0/upgraded; cd store0/jetstream
-find . -type f -printf '%p %s\\n' -name '*.idx' -exec cksum {} + | LC_ALL=C sort | cksum >../upgraded/source`;
+const COPY_STORE = `mkdir store0/upgraded; cp -R store0/jetstream store0/upgraded
+cd store0/jetstream
+find . -type f -printf '%p %s\\n' -name '*.idx' -exec cksum {} + |
+  LC_ALL=C sort | cksum >../upgraded/source`;
 
 const servers = new Map<number, ChildProcess>();
 let dir: string;

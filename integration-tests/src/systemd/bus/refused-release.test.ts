@@ -27,8 +27,9 @@ const OLD_SERVICE = "quorate-executor.service runs a release before 0.8.0";
 const OLD_LEVEL = `The cluster has feature level ${LOWEST_LEVEL - 1}, and this release needs`;
 const PLACES = "/usr/lib/quorate* /usr/share/quorate /usr/lib/systemd/system /etc/systemd/system";
 /** An aborted upgrade makes the old package replace its symlink with an equal one. */
-const FILES = `find ${PLACES} /etc/quorate -type l -printf '%p %l\\n' -o -type f -printf '%p %i %C@\\n' |
-  sort | sha256sum; dpkg-query --show --showformat '\${Status} \${Version}\\n' quorate`;
+const FILES = `find ${PLACES} /etc/quorate -type l -printf '%p %l\\n' \\
+  -o -type f -printf '%p %i %C@\\n' | sort | sha256sum
+dpkg-query --show --showformat '\${Status} \${Version}\\n' quorate`;
 const PROCESSES = "systemctl show --property=Id,MainPID,InvocationID 'quorate*.service' | sort";
 
 let cluster: ObservedCluster;
@@ -86,7 +87,7 @@ describe.runIf(canRun)("a running cluster below the lowest level", { timeout: LI
     expect(await versionOn("node3")).toBe(programVersion());
   });
 
-  test("accepts it on a running node once the level is raised, and has fenced no node", async () => {
+  test("accepts it on a running node once the level is raised, and fences none", async () => {
     await must("node3", "systemctl start quorate.target");
     await expect
       .poll(async () => (await cluster.status("node1")).featureLevel, POLL)
