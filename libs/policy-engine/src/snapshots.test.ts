@@ -41,11 +41,6 @@ test("with an older version present, the log is not compacted and the upgrade ca
       `${old}: the installed version does not support feature level 2. Upgrade first`,
     );
   }
-  for (const node of others) {
-    const asked = cluster.ask(node, { kind: "members", change: "remove", node: old });
-    cluster.run(40);
-    expect(cluster.answers.get(asked)).toContain("quorate upgrade finish");
-  }
   // An unknown entry kind would crash the old version at every replay
   const { entries } = cluster.disks.get(old!)!;
   const kinds = entries.flatMap(({ data }) => (data.length > 0 ? [codec.decode(data).kind] : []));
@@ -267,7 +262,6 @@ describe("membership changes", () => {
     expect(change(cluster, asked, `replace ${silent}`)).toMatch(
       /^found no policy-engine with an empty/,
     );
-    expect(change(withOldNode(), "n1", "remove n2")).toMatch(/quorate upgrade finish/);
   });
 
   test("a node that was removed while absent learns of it, and does not disrupt the leader", () => {

@@ -74,8 +74,6 @@ class Cluster {
   readonly transfers: string[] = [];
   /** Whether one node receives another's heartbeats. */
   hears = (_node: string, _other: string): boolean => true;
-  /** If false, `heardBy` is empty in membership reports, as with peers of version 0.1.0. */
-  saysWhoHears = true;
   /**
    * Pairs `node>other` in which `node` has never received a heartbeat from `other`, although the
    * other nodes have.
@@ -166,7 +164,10 @@ class Cluster {
         mutual: !this.silent.has(name),
         progress: { policyEngineAgeMs: 1, executorAgeMs: this.starting.has(name) ? null : 1 },
         links: [],
-        ...(this.saysWhoHears ? {} : { heardBy: [] }),
+        heardBy:
+          this.silent.has(name) || !this.hears(node, name)
+            ? []
+            : NAMES.filter((one) => one !== name),
         ...(this.unknown.has(`${node}>${name}`)
           ? { ...NEVER_HEARD, heardBy: NAMES.filter((one) => one !== node && one !== name) }
           : {}),
@@ -507,16 +508,6 @@ test("a node whose heartbeats never reached the DC also causes a transfer", () =
   const other = NAMES.find((name) => name !== leader)!;
   cluster.broken.add(`${leader}>${other}`);
   cluster.unknown.add(`${leader}>${other}`);
-  cluster.runUntil(() => cluster.leader !== "" && cluster.leader !== leader, 300);
-  expect(cluster.eventTypes.filter((type) => type === "node.lost")).toEqual([]);
-});
-
-test("leadership also moves if membership does not report heardBy, as in version 0.1.0", () => {
-  const cluster = ready();
-  const { leader } = cluster;
-  const other = NAMES.find((name) => name !== leader)!;
-  cluster.broken.add(`${leader}>${other}`);
-  cluster.saysWhoHears = false;
   cluster.runUntil(() => cluster.leader !== "" && cluster.leader !== leader, 300);
   expect(cluster.eventTypes.filter((type) => type === "node.lost")).toEqual([]);
 });

@@ -50,7 +50,7 @@ export function waitsForBusyDevice({ isAdvisory, action, targetBootId }: FenceRe
   return isAdvisory !== true || (action === "status" && targetBootId === null);
 }
 
-/** Gateways of earlier releases send the same words, so they must not change. */
+/** Gateways of the previous release send the same words, so they must not change. */
 export const GAVE_WAY = "was aborted for a fencing";
 
 /** True if a check was aborted, so that its reply says nothing about the device. */

@@ -132,7 +132,7 @@ test("a problem stays visible during a change of DC, and only until its end", ()
 
 test("a warning that an earlier release has stored as information is read as a warning", () => {
   const [stored] = JSON.parse(
-    problemsNote([{ ...lack("redundancy/instance", "db", "b"), sinceMs: 0 }])!,
+    problemsNote([{ ...shortfallFinding(lack("redundancy/instance", "db", "b")), sinceMs: 0 }])!,
   );
   const note = JSON.stringify([{ ...stored, severity: "info", isNewWarning: true }]);
   expect(readProblems(note)).toMatchObject([{ kind: "redundancy", severity: "warning" }]);

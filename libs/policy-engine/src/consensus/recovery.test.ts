@@ -154,6 +154,7 @@ class TestCluster {
           bootId: this.bootIdOf(name),
           session: name,
           suspectedBy: isThere ? [] : [node],
+          heardBy: isThere ? voters.filter((one) => one !== name) : [],
           majoritySuspects: !isThere,
           mutual: isThere,
           progress: { policyEngineAgeMs: 1, executorAgeMs: 1 },

@@ -114,10 +114,9 @@ test.each([
   expect(losses).toEqual(want.map((text) => expect.stringMatching(text)));
 });
 
-test("a node that bans leave without a device is a problem, once bans count", () => {
+test("a node that bans leave without a device is a problem", () => {
   const given = { resources: device("d", "fence_apc"), constraints: ban("d", "a") + ban("d", "b") };
   const gaps = (replica) => clusterFindings(replica, 0).filter(({ kind }) => kind === "fencing");
-  expect(gaps(cluster({ ...given, level: 5 }))).toEqual([]);
   expect(gaps(cluster(given))).toMatchObject([
     { kind: "fencing", node: "c", text: expect.stringContaining("-INFINITY") },
   ]);

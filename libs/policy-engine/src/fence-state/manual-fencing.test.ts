@@ -1,4 +1,5 @@
 /** Tests the action and reason of a fence intent, from the log through the real scheduler. */
+import { FEATURE_LEVEL } from "@quorate/core";
 import { parseCib } from "@quorate/cib";
 import type { OperationResult } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
@@ -10,7 +11,7 @@ const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
   <crm_config><cluster_property_set id="o"><nvpair id="o1" name="stonith-action" value="reboot"/>
   </cluster_property_set></crm_config><nodes/>
   <resources><primitive id="db" class="ocf" provider="test" type="Dummy"/>
-    <primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="i">
+    <primitive id="pdu" class="stonith" type="fence_wti"><instance_attributes id="i">
       <nvpair id="i1" name="pcmk_host_list" value="a b c"/></instance_attributes></primitive>
   </resources><constraints/></configuration><status/></cib>`;
 
@@ -75,6 +76,7 @@ function clusterAfter(...commands: readonly Command[]): Replica {
   const parsed = parseCib(CIB);
   if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b", "c"], parsed.value.cib);
+  replica.featureLevel = FEATURE_LEVEL;
   const joins = ["a", "b", "c"].map((node): Command => ({
     kind: "joined",
     atMs: 1,

@@ -43,13 +43,21 @@ function say(replica: Replica, noticeRequest: WatchdogNoticeRequest, session = "
 
 test("a member's notice is written once, and applies only to its boot", () => {
   const replica = cluster();
-  expect(watchdogView(replica, BOOT)).toEqual({ standing: "member", announcedMs: null });
+  expect(watchdogView(replica, BOOT)).toEqual({
+    standing: "member",
+    announcedMs: null,
+    acceptsSbd: true,
+  });
   expect(say(replica, { number: 0, resetsWithinMs: null })).toBe(false);
   expect(say(replica, { number: 1, resetsWithinMs: 20_000 })).toBe(true);
-  expect(watchdogView(replica, BOOT)).toEqual({ standing: "member", announcedMs: 20_000 });
+  expect(watchdogView(replica, BOOT)).toEqual({
+    standing: "member",
+    announcedMs: 20_000,
+    acceptsSbd: true,
+  });
   expect(say(replica, { number: 1, resetsWithinMs: 20_000 })).toBe(false);
   const other = watchdogView(replica, { node: "a", bootId: "a2" });
-  expect(other).toEqual({ standing: "out", announcedMs: null });
+  expect(other).toEqual({ standing: "out", announcedMs: null, acceptsSbd: true });
 });
 
 test("a late duplicate does not restore a withdrawn notice", () => {
@@ -88,7 +96,7 @@ test("a reboot clears the notice", () => {
   say(replica, { number: 1, resetsWithinMs: 20_000 });
   view(replica, "a2");
   const standing = watchdogView(replica, { node: "a", bootId: "a2" });
-  expect(standing).toEqual({ standing: "member", announcedMs: null });
+  expect(standing).toEqual({ standing: "member", announcedMs: null, acceptsSbd: true });
 });
 
 test("a withdrawn notice leaves a marker until the device is disarmed", () => {

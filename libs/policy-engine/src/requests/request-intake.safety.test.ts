@@ -146,16 +146,12 @@ test.each<{ name: string; command: RequestCommand; want: string[] }>([
   {
     name: "of the CIB, larger than that",
     command: change(800_000),
-    want: [
-      "QUORATE_CIB_INVALID: the change is too large: 800000 bytes, and the limit is 786432. Larger changes are possible after `quorate upgrade finish`",
-    ],
+    want: ["QUORATE_CIB_INVALID: the change is too large: 800000 bytes, and the limit is 786432"],
   },
   {
     name: "of the CIB, larger than the codec takes",
     command: change(9_000_000),
-    want: [
-      "QUORATE_CIB_INVALID: the change is too large: 9000000 bytes, and the limit is 786432. Larger changes are possible after `quorate upgrade finish`",
-    ],
+    want: ["QUORATE_CIB_INVALID: the change is too large: 9000000 bytes, and the limit is 786432"],
   },
   { name: "that is valid waits for a leader", command: CLEANUP, want: [] },
 ])("a change $name", ({ command, want }) => expect(answers(command)).toEqual(want));

@@ -1,3 +1,4 @@
+import { FEATURE_LEVEL } from "@quorate/core";
 import { parseCib } from "@quorate/cib";
 import { type Command, type NodeRecord, applyCommand, createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
@@ -8,7 +9,7 @@ import type { TwoNodeContext } from "./context.ts";
 import { DistrustedDevices } from "./distrusted-devices.ts";
 
 const device = (id: string): string =>
-  `<primitive id="${id}" class="stonith" type="fence_x"><instance_attributes id="${id}-i">
+  `<primitive id="${id}" class="stonith" type="fence_wti"><instance_attributes id="${id}-i">
      <nvpair id="${id}-h" name="pcmk_host_list" value="a b"/></instance_attributes></primitive>`;
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
   <resources>${device("first")}${device("second")}</resources><constraints/></configuration>
@@ -19,6 +20,7 @@ function misled(condition: NodeRecord["condition"]) {
   const parsed = parseCib(CIB);
   if (!parsed.ok) expect.unreachable("the CIB is valid");
   const replica = createReplica(["a", "b"], parsed.value.cib);
+  replica.featureLevel = FEATURE_LEVEL;
   const setNode = (node: string, change: Partial<NodeRecord>): void =>
     void replica.nodes.set(node, { ...replica.nodes.get(node)!, ...change });
   setNode("b", { condition, bootId: "b1" });

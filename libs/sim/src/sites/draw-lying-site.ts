@@ -1,4 +1,4 @@
-/** Draws a site whose scheduler lies. Its feature level has the holder ledger. */
+/** Draws a site whose scheduler lies. */
 import { Dice } from "./dice.ts";
 import { drawSite } from "./draw-site.ts";
 import { type Site, nodeNames } from "./site.ts";

@@ -1,3 +1,4 @@
+import { FEATURE_LEVEL } from "@quorate/core";
 import { parseCib } from "@quorate/cib";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import { describe, expect, test } from "vitest";
@@ -17,7 +18,7 @@ function device(id: string, parameters: string): string {
     .map(
       ([name = "", value = ""]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`,
     );
-  return `<primitive id="${id}" class="stonith" type="fence_x"><instance_attributes id="${id}-i">${pairs.join("")}</instance_attributes></primitive>`;
+  return `<primitive id="${id}" class="stonith" type="fence_wti"><instance_attributes id="${id}-i">${pairs.join("")}</instance_attributes></primitive>`;
 }
 
 /**
@@ -27,13 +28,14 @@ function device(id: string, parameters: string): string {
 function known(devices: string, on: readonly string[] = []): Replica {
   const status = on.map(
     (node) =>
-      `<node_state id="${node}" uname="${node}"><lrm id="${node}"><lrm_resources><lrm_resource id="pdu" class="stonith" type="fence_x"><lrm_rsc_op id="pdu_last_0-${node}" operation="start" call-id="1" rc-code="0" interval="0"/></lrm_resource></lrm_resources></lrm></node_state>`,
+      `<node_state id="${node}" uname="${node}"><lrm id="${node}"><lrm_resources><lrm_resource id="pdu" class="stonith" type="fence_wti"><lrm_rsc_op id="pdu_last_0-${node}" operation="start" call-id="1" rc-code="0" interval="0"/></lrm_resource></lrm_resources></lrm></node_state>`,
   );
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources>${devices}</resources><constraints/></configuration><status>${status.join("")}</status></cib>`,
   );
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
   const replica = createReplica(NODES, parsed.value.cib);
+  replica.featureLevel = FEATURE_LEVEL;
   replica.nodes.set("d", {
     condition: "lost",
     bootId: "d1",
@@ -440,7 +442,7 @@ test("the request carries the authority, the target's boot id and the timeouts",
         targetBootId: "d1",
         timeoutMs: 18_000,
         deviceTimeoutMs: 9_000,
-        devices: [{ id: "pdu", agent: "fence_x", parameters: { pcmk_host_list: "d" } }],
+        devices: [{ id: "pdu", agent: "fence_wti", parameters: { pcmk_host_list: "d" } }],
       },
     },
   ]);

@@ -3,6 +3,7 @@
  * and that a device is no longer used after it wrongly reported a node as off (decision
  * "Recovery").
  */
+import { FEATURE_LEVEL } from "@quorate/core";
 import { parseCib } from "@quorate/cib";
 import type { FenceAction } from "@quorate/fencing-gateway";
 import { expect, test } from "vitest";
@@ -32,7 +33,7 @@ function known(topology: string, fabric = ""): Replica {
   const devices = ["left", "right", "ipmi"]
     .map(
       (id) =>
-        `<primitive id="${id}" class="stonith" type="fence_x">${provides(id)}<instance_attributes id="${id}-i"><nvpair id="${id}-n" name="pcmk_host_list" value="d"/></instance_attributes></primitive>`,
+        `<primitive id="${id}" class="stonith" type="fence_wti">${provides(id)}<instance_attributes id="${id}-i"><nvpair id="${id}-n" name="pcmk_host_list" value="d"/></instance_attributes></primitive>`,
     )
     .join("");
   const nodes = `<node id="d" uname="d"><instance_attributes id="d-i"><nvpair id="d-r" name="rack" value="7"/></instance_attributes></node>`;
@@ -40,6 +41,7 @@ function known(topology: string, fabric = ""): Replica {
   const parsed = parseCib(text);
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
   const replica = createReplica(["a", "d"], parsed.value.cib);
+  replica.featureLevel = FEATURE_LEVEL;
   replica.nodes.set("a", {
     condition: "member",
     bootId: "a1",
@@ -235,7 +237,7 @@ test("a reboot does not switch a storage device back on; only unfencing does", (
 
 /** Marks the device as started on the node. */
 function startOn(replica: Replica, device: string, node: string): void {
-  const state = `<node_state id="${node}" uname="${node}"><lrm id="${node}"><lrm_resources><lrm_resource id="${device}" class="stonith" type="fence_x"><lrm_rsc_op id="${device}_last_0" operation="start" call-id="1" rc-code="0" interval="0"/></lrm_resource></lrm_resources></lrm></node_state>`;
+  const state = `<node_state id="${node}" uname="${node}"><lrm id="${node}"><lrm_resources><lrm_resource id="${device}" class="stonith" type="fence_wti"><lrm_rsc_op id="${device}_last_0" operation="start" call-id="1" rc-code="0" interval="0"/></lrm_resource></lrm_resources></lrm></node_state>`;
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status>${state}</status></cib>`,
   );

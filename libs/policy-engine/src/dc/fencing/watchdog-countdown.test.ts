@@ -1,3 +1,4 @@
+import { FEATURE_LEVEL } from "@quorate/core";
 import { parseCib } from "@quorate/cib";
 import type { MembershipReport } from "@quorate/membership";
 import { describe, expect, test } from "vitest";
@@ -18,7 +19,7 @@ interface Given {
 
 const NOTICE = "20000ms/d1";
 const PDU =
-  '<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="i">' +
+  '<primitive id="pdu" class="stonith" type="fence_wti"><instance_attributes id="i">' +
   '<nvpair id="l" name="pcmk_host_list" value="d"/></instance_attributes></primitive>';
 const SBD = '<primitive id="sbd" class="stonith" type="external/sbd"/>';
 const WATCHING = `${NOTICE} sbd=12000ms/1/${"a".repeat(36)}:0`;
@@ -33,6 +34,7 @@ function replicaWith({ option = "-1", notice = NOTICE, devices = "", ...mark }: 
     </instance_attributes></transient_attributes></node_state></status></cib>`);
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
   const replica = createReplica(["a", "d"], parsed.value.cib);
+  replica.featureLevel = FEATURE_LEVEL;
   const boot = { bootId: "d1", session: null, reportSequence: 0, reason: "silent", sinceMs: 0 };
   replica.nodes.set("d", { condition: "lost", ...boot, ...mark });
   return replica;

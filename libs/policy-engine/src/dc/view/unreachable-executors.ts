@@ -60,9 +60,8 @@ export function bridgesTo(
   { peers }: MembershipReport,
 ): readonly PeerReport[] {
   const { heardBy } = unreached;
-  // While no node hears the peer, any that does not suspect it may yet have a path
   const hasPath = ({ node, state, mutual }: PeerReport): boolean =>
-    state === "alive" && mutual && (heardBy.length === 0 || heardBy.includes(node));
+    state === "alive" && mutual && heardBy.includes(node);
   return peers
     .filter(({ node }) => node !== unreached.node && !unreached.suspectedBy.includes(node))
     .filter(

@@ -201,7 +201,6 @@ describe("a former member", () => {
 
   test.each([
     [["n1"], "out"],
-    [[], "member new"],
     [["n1", "n5"], "member new"],
   ])("of five whose new boot is heard by %j is %s", (heardBy, want) => {
     const bench = cluster({ record: { condition: "fenced" }, n3: { bootId: "new", heardBy } });
