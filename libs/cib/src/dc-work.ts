@@ -2,7 +2,7 @@
 import type { CibVersion } from "./types.ts";
 
 export interface DcWork {
-  /** The DC has decided on every change up to this version. Null if the DC is too old to say. */
+  /** The DC has decided on every change up to this version. Null if its work is unknown. */
   readonly version: CibVersion | null;
   /** The configured ids of the resources that have a running, planned or postponed action. */
   readonly resources: readonly string[];
@@ -10,5 +10,5 @@ export interface DcWork {
   readonly isIdle: boolean;
 }
 
-/** Stands for the answer of a version before 0.6.0. Only the CIB tells what is active then. */
+/** For a caller who may not ask the DC. Only the CIB tells what is active then. */
 export const UNREPORTED_WORK: DcWork = { version: null, resources: [], isIdle: false };

@@ -167,7 +167,7 @@ class Cluster {
         heardBy:
           this.silent.has(name) || !this.hears(node, name)
             ? []
-            : NAMES.filter((one) => one !== name),
+            : NAMES.filter((one) => one !== name && this.hears(one, name)),
         ...(this.unknown.has(`${node}>${name}`)
           ? { ...NEVER_HEARD, heardBy: NAMES.filter((one) => one !== node && one !== name) }
           : {}),

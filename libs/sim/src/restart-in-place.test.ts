@@ -208,7 +208,7 @@ describe("a restart in place", () => {
     },
   );
 
-  test("stops nothing if the executor is too old to know restarts", () => {
+  test("stops nothing if the executor ignores the requests of a restart", () => {
     const { n1, steps, fail } = alone();
     const { loop } = n1.services.executor!;
     const request = loop.request.bind(loop);

@@ -27,7 +27,7 @@ export interface Readiness {
   readonly notChecked: readonly NotChecked[];
   /** The configured nodes on which the verdict does not count, sorted by name. */
   readonly unavailable: readonly UnavailableNode[];
-  /** What the nodes' own checks found, whether or not a failover depends on it. From 0.8.0. */
+  /** What the nodes' own checks found, whether or not a failover depends on it. */
   readonly nodeChecks?: {
     readonly faults: readonly Pick<MachineFault, "node" | "resources" | "cause" | "remedy">[];
     readonly unchecked: readonly NodeName[];

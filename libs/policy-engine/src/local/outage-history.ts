@@ -38,8 +38,8 @@ export class OutageHistory {
   }
 
   /**
-   * Returns true if the result is new. An older executor repeats an unchanged result with a new
-   * call id, but only the first of them reaches the log. Fence devices are left to the next DC.
+   * Returns true if the result is new. Of equal results, only the one with the lowest call id
+   * counts, because only that one reaches the log. Fence devices are left to the next DC.
    */
   add(result: OperationResult, nowMs: MonotonicMs): boolean {
     const { operation, status, rc, rcChangedAtMs, callId } = result;
