@@ -4,6 +4,10 @@ import { placeOf, readText, textFiles } from "./project-files.ts";
 
 const { version: VERSION } = JSON.parse(readText("package.json")) as { readonly version: string };
 
+/** The command of a rollback must name the release that it installs, which is the previous one. */
+const [, PREVIOUS] = readText("CHANGELOG.md").match(/(?<=^## )\S+/gm)!;
+const ROLLBACK = new RegExp(String.raw`(?<=^\w+# .* install .*quorate[=-])${PREVIOUS}$`, "gm");
+
 const FOR_DEVELOPERS = /^docs\/(?:adr\/|internals\/|architecture\.md|decisions\.md)/;
 const PAGES = ["README.md", ...textFiles("docs"), ...textFiles("deploy")].filter(
   (path) => path.endsWith(".md") && !FOR_DEVELOPERS.test(path),
@@ -18,12 +22,15 @@ const RELEASE = new RegExp(
   "gi",
 );
 /** "Level 2" alone is a fencing level, unless a word such as "below" precedes it. */
-const LEVEL =
-  /\bfeature[\s-]+levels?:?\s+(?:(?:is|of)\s+)?\d+|\b(?:before|below|from|since|until)\s+level\s+\d+/gi;
+const LEVEL = new RegExp(
+  String.raw`\bfeature[\s-]+levels?:?\s+(?:(?:is|of)\s+)?\d+` +
+    String.raw`|\b(?:before|below|from|since|until)\s+level\s+\d+`,
+  "gi",
+);
 
 test("no page for users names an older release or a feature level", () => {
   const found = PAGES.flatMap((path) => {
-    const text = readText(path);
+    const text = readText(path).replaceAll(ROLLBACK, "");
     return findHistory(text, VERSION).map(
       (match) => `${placeOf(path, text, match.index)} ${match[0]}`,
     );

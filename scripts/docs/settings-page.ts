@@ -84,6 +84,8 @@ Each node reads \`/etc/quorate/quorate.yaml\`, or the file that \`QUORATE_CONFIG
 [Operating a cluster](../operations.md#changing-the-configuration-of-a-node) explains how to apply a change, and
 [deploy/quorate.yaml](../../deploy/quorate.yaml) is a complete example.
 
+Like every input file, it is UTF-8, or UTF-16 with a byte order mark; XML may declare its encoding. An invalid byte is an error, except in a comment.
+
 An environment variable overrides any key in this table: \`QUORATE_MEMBERSHIP_DEAD_TIME_MS\` sets \`membership.deadTimeMs\`.
 
 ${markdownTable(["key", "default", "values", "meaning"], rows)}

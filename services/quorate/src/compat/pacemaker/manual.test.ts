@@ -37,8 +37,7 @@ refused.
 a file, with \`cibadmin\` outside the configuration section, and for a user who sees only a part of the CIB. Those of agents and
 \`attrd_updater\` are ordered only among themselves, on each node.
 
-**Exit codes** are Pacemaker's. An unreadable file gives 66, and an invalid command line always gives 64.
-Errors of a running cluster are explained in [errors.md](errors.md).
+**[Exit codes](errors.md)** are Pacemaker's. An unreadable file gives 66, and an invalid command line always gives 64.
 
 **Stricter than Pacemaker.** A command line is refused with exit code 64, before anything is changed, if it has two commands,
 two different values for one flag, or a flag that its command would drop: \`cibadmin --erase --scope=tags\` does not erase
