@@ -98,7 +98,7 @@ describe.runIf(HAS_MACHINES && folder !== "")("apt upgrade", { timeout: STEP_MS 
   test("the node with the web server is upgraded and rolled back", async () => {
     const node = NODES[webServers.findIndex((processes) => processes !== "")]!;
     await upgrade(node);
-    for (const command of ROLL_BACK) await must(node, command);
+    for (const command of ROLL_BACK) await must(node, command.replace("VERSION", oldVersion));
     expect(await versionOn(node)).toBe(oldVersion);
     await cluster.settled();
   });

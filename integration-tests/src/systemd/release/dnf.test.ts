@@ -24,7 +24,8 @@ const { folder = "", secretKeyFile = "" } = testRelease() ?? {};
 const PAGE = "docs/recipes/rhel-and-suse.md";
 const ADD = publishedCommands(PAGE, "Add the repository");
 const UPGRADE = publishedCommands(PAGE, "Upgrade from the repository");
-const OLDER = UPGRADE.at(-1)!.split("=")[1]!;
+/** The version of the empty package, which replaces VERSION in the commands that roll back. */
+const OLDER = "0.8.0";
 const MANAGERS = [
   {
     name: "dnf",
@@ -89,7 +90,7 @@ describe.runIf(HAS_MACHINES && folder !== "")("the RPM repository", { timeout: S
     });
 
     test("rolls back, and upgrades", async () => {
-      await must(rollBack);
+      await must(rollBack!.replace("VERSION", OLDER));
       expect(await must("rpm --query quorate")).toContain(`quorate-${OLDER}-`);
       await must(upgrade);
       expect(await must("rpm --query quorate")).toContain(`quorate-${VERSION}-`);
