@@ -218,8 +218,9 @@ test("only a cluster of two reports its phase, and whether failover is ready", a
 test("docs/reference/metrics.md lists every metric; `npm run docs` rewrites it", async () => {
   const twoNodes = { peer: "n2", phase: "ready", leftMs: null, gaps: [], failoverReady: true };
   const problems = [{ kind: "disk", severity: "warning", node: "n1", resource: null }];
+  const status = { ...STATUS, twoNodes, problems, conditions: problems };
   const own = [
-    ...quorateMetrics({ ...SOURCE, status: { ...STATUS, twoNodes, problems } }),
+    ...quorateMetrics({ ...SOURCE, status }),
     ...readinessMetrics({ nodes: [{ node: "n1", verdict: "yes" }] }),
     ...nearMissMetrics({ node: "n1", peers: SOURCE.peers }, 0),
     ...(await metricsOfOneService()),
