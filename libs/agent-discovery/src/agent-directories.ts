@@ -1,10 +1,10 @@
 /**
  * Reads the agent directories and agent environment of this machine from the node's configuration.
  */
-import { readFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { type AgentPlaces, agentPlacesOf } from "@quorate/machine/agents";
+import { readBytes } from "@quorate/runtime/input";
 import type { AgentEnvironment } from "./remote-agents.ts";
 
 const OCF_ROOT = "/usr/lib/ocf";
@@ -35,7 +35,7 @@ const CONFIG_FILE = "/etc/quorate/quorate.yaml";
 async function readPlaces({ env, agentDirectories }: AgentEnvironment): Promise<AgentPlaces> {
   const { QUORATE_CONFIG: named = "" } = env;
   const file = named === "" ? CONFIG_FILE : named;
-  const text = await readFile(file, "utf8").catch(() => "");
+  const text = await readBytes(file).then(String, () => "");
   const isPlain = !text.includes("paths") && !text.includes("\0"); // a NUL byte suggests UTF-16
   const places = isPlain ? usualPlaces(text) : await configuredPlaces(file, env);
   return agentDirectories === undefined ? places : { ...places, resourceAgents: agentDirectories };

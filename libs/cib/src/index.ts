@@ -235,3 +235,4 @@ export { isKnownValid } from "./check/incremental-check.ts";
 export { touchedPart } from "./check/touched-part.ts";
 export { replacesDocument } from "./operation.ts";
 export { agentPairId, isAgentPair } from "./agent-pairs.ts";
+export { XML_TEXT } from "./xml/xml-text-format.ts";

@@ -20,7 +20,7 @@ export { newKeysText } from "./connection/detect-changed-ca.ts";
 export { parseDuration } from "./duration.ts";
 export { columnsOf, processEnvironment } from "./environment/environment.ts";
 export type { CliEnvironment } from "./environment/environment.ts";
-export { readErrorText, readInputFile } from "./environment/input-file.ts";
+export { inputFailure, readErrorText, readInputFile } from "./environment/input-file.ts";
 export {
   replaceOutputFile,
   replacePublicFile,

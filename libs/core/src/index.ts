@@ -168,3 +168,5 @@ export { stopWaitSeconds } from "./stop-wait.ts";
 export { zoneAbbreviationWarning } from "./zone-abbreviation.ts";
 export { DEVICE_NOT_TESTED } from "./untested-device.ts";
 export { SLICE_ITEMS, type Steps, mapInSteps, runAtOnce } from "./steps.ts";
+export { PLAIN_TEXT, numberedLines } from "./text-format.ts";
+export type { TextFormat, TextPart } from "./text-format.ts";

@@ -1,4 +1,5 @@
 export { printConfiguration } from "./print/print-configuration.ts";
+export { CRM_TEXT } from "./read/crm-text-format.ts";
 export { readArguments, readRuleArguments, readStatements } from "./read/read-statements.ts";
 export type { ReadStatements } from "./read/read-statements.ts";
 export { readScore } from "./read/score.ts";

@@ -29,3 +29,4 @@ export {
 } from "./storage-records.ts";
 export type { FoundStorage, StorageRecords, StorageVerdict } from "./storage-records.ts";
 export { isSharedDiskFault } from "./check-servers.ts";
+export { PVFS2_CONF_TEXT } from "./parse-conf.ts";

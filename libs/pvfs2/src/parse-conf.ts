@@ -3,6 +3,7 @@
  * parser (dot.conf): names are case-insensitive, `#` starts a comment, quotes and backslashes
  * escape spaces, and a trailing backslash continues the line. Unknown options are kept.
  */
+import type { TextFormat } from "@quorate/core";
 
 /**
  * The maximum file length. Real configurations are far smaller, because the whole file is sent to
@@ -93,6 +94,15 @@ function unclosed(inner: ConfSection, outer: ConfSection): ConfProblem[] {
   }
   return problems;
 }
+
+/** Separates the comments from the values, for the reader of input files. */
+export const PVFS2_CONF_TEXT: TextFormat = {
+  keepsMark: true,
+  *valuesOf(text) {
+    for (const { line, content } of logicalLines(text))
+      yield { line, text: valuesOf(content).join(" ") };
+  },
+};
 
 const BYTE_ORDER_MARK = "\uFEFF";
 

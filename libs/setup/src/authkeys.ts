@@ -1,6 +1,6 @@
 /** Parses Heartbeat 2's authkeys file, where `auth NUMBER` selects a `NUMBER METHOD KEY` line. */
 import { type Issue, type Result, err, ok } from "@quorate/core";
-import { configLines } from "./config-lines.ts";
+import { COMMENT_LINES } from "./config-lines.ts";
 import { lineIssue } from "./imported-cluster-model.ts";
 
 export interface AuthKey {
@@ -20,7 +20,7 @@ export function readAuthkeys(text: string): Result<AuthKey, readonly Issue[]> {
   const keys = new Map<number, AuthKey>();
   let chosen: { readonly number: number; readonly line: number } | null = null;
   // Strip only whole-line comments, because a key may contain #
-  for (const { line, text: entry } of configLines(text, /^\s*#.*/)) {
+  for (const { line, text: entry } of COMMENT_LINES.valuesOf(text)) {
     const report = (path: string, message: string): void =>
       void issues.push(lineIssue(line, path, message));
     const [first = "", method = "", key = ""] = entry.split(/\s+/);

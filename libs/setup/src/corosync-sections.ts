@@ -2,7 +2,7 @@
  * Parses the syntax of corosync.conf: nested sections in braces that contain `key: value` lines.
  */
 import { type Issue, type Result, err, ok } from "@quorate/core";
-import { configLines } from "./config-lines.ts";
+import { COMMENT_LINES } from "./config-lines.ts";
 import { lineIssue } from "./imported-cluster-model.ts";
 
 export interface Section {
@@ -33,7 +33,7 @@ export function readSections(text: string): Result<Section, readonly Issue[]> {
   const open: OpenSection[] = [root];
   const issues: Issue[] = [];
   // Corosync allows only whole-line comments
-  for (const { line, text: entry } of configLines(text, /^\s*#.*/)) {
+  for (const { line, text: entry } of COMMENT_LINES.valuesOf(text)) {
     if (issues.length >= ISSUES_MAX) break;
     const inner = open.at(-1) ?? root;
     const name = openedSection(entry);

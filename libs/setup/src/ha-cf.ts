@@ -2,7 +2,7 @@
  * Parses Heartbeat 2's ha.cf: one directive per line, with values separated by spaces or commas.
  */
 import { type Issue, type Result, err, ok } from "@quorate/core";
-import { configLines } from "./config-lines.ts";
+import { HASH_COMMENTS } from "./config-lines.ts";
 import { DIRECTIVE_NOTES } from "./ha-cf-import-notes.ts";
 import { parseHeartbeatTime } from "./ha-cf-duration.ts";
 import { IPV4_GROUP, isNumericAddress } from "./ip-address.ts";
@@ -52,7 +52,7 @@ export function readHaCf(text: string): Result<OldCluster, readonly Issue[]> {
     hasCrm: false,
     notes: [],
   };
-  for (const { line, text: entry } of configLines(text, /#.*/)) {
+  for (const { line, text: entry } of HASH_COMMENTS.valuesOf(text)) {
     const [written = "", ...values] = entry.split(/[\s,]+/).filter((value) => value !== "");
     const name = written.toLowerCase();
     const refuse = (message: string): void => void issues.push(lineIssue(line, name, message));

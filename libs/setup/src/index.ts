@@ -96,3 +96,4 @@ export {
   jetStreamMembership,
   unjoinedServers,
 } from "./jetstream-membership.ts";
+export { COMMENT_LINES, HASH_COMMENTS, SHELL_COMMENTS } from "./config-lines.ts";

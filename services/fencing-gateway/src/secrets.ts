@@ -4,9 +4,10 @@
  * up in this service's systemd credentials and in `/etc/quorate/secrets`. The file must be readable
  * only by its owner.
  */
-import { readFile, stat } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type DeviceResult, type DeviceRun, secretNameIn } from "@quorate/fencing-gateway";
+import { readBytes } from "@quorate/runtime/input";
 import type { DeviceAdapter } from "./device-adapter.ts";
 
 const NAME = /^[A-Za-z0-9][\w.-]{0,63}$/;
@@ -68,7 +69,7 @@ async function readSecret(name: string, directories: readonly string[]): Promise
       if ((mode & FOR_OTHERS) !== 0) {
         return { ok: false, why: `${file} is accessible to other users. Run: chmod 600 ${file}` };
       }
-      const [line = ""] = (await readFile(file, "utf8")).split(/\r?\n/);
+      const [line = ""] = (await readBytes(file)).toString().split(/\r?\n/);
       return { ok: true, value: line };
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;

@@ -2,15 +2,13 @@
  * The I/O that a command uses: files, streams, clock, signals and the connection. Tests inject a
  * fake.
  */
-import { createReadStream, statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { hostname, userInfo } from "node:os";
 import type { QuorateClient } from "@quorate/client";
+import type { TextFormat } from "@quorate/core";
 import { connectTo } from "../connection/connect.ts";
 import { keepDetails } from "../failure/defect-report.ts";
 import { askLine } from "./ask-line.ts";
-import { readAsciiFile } from "./read-ascii-file.ts";
-import { BYTES_MAX, chunkLength, readText } from "./read-text.ts";
 import { type TypedLines, openTypedLines } from "./line-reader.ts";
 import { type ReplaceOptions, replaceFile } from "./replace-file.ts";
 import type { EnvironmentVariables } from "./variables.ts";
@@ -38,17 +36,18 @@ export interface CliEnvironment {
   write(text: string): void;
   writeError(text: string): void;
   /**
-   * Reads the file at an absolute path. Rejects with the system error, or with a CommandFailure if
-   * the file is not text.
+   * Reads the file at an absolute path. The default format is XML. Rejects with the system error,
+   * or with BadInput if the file is too large or is not text.
    */
-  readFile(path: string): Promise<string>;
+  readFile(path: string, format?: TextFormat): Promise<string>;
   /**
    * Writes the file at an absolute path. A new file gets mode 0600. Rejects with the system error.
    */
   writeFile(path: string, content: string): Promise<void>;
   /** Atomically replaces the file at an absolute path. Rejects with the system error. */
   replaceFile(path: string, content: string, options?: ReplaceOptions): Promise<void>;
-  readInput(): Promise<string>;
+  /** Like `readFile`, for standard input. */
+  readInput(format?: TextFormat): Promise<string>;
   /** Prompts on the terminal. Returns null if there is no terminal or no answer. */
   askLine?(question: string): Promise<string | null>;
   /**
@@ -94,15 +93,10 @@ export function processEnvironment(): CliEnvironment {
     terminalColumns: () => process.stdout.columns || COLUMNS_DEFAULT,
     write: (chunk) => void process.stdout.write(chunk),
     writeError: (chunk) => void process.stderr.write(chunk),
-    readFile: async (path) => {
-      const plain = readAsciiFile(path, BYTES_MAX);
-      if (plain !== null) return plain;
-      const { size = 0 } = statSync(path, { throwIfNoEntry: false }) ?? {};
-      return readText(createReadStream(path, { highWaterMark: chunkLength(size) }));
-    },
+    readFile: async (path, format) => (await import("./read-text.ts")).readText(path, format),
     writeFile: (path, content) => writeFile(path, content, { mode: 0o600 }),
     replaceFile,
-    readInput: () => readText(process.stdin),
+    readInput: async (format) => (await import("./read-text.ts")).readText(process.stdin, format),
     askLine,
     openTypedLines,
     keepDetails,

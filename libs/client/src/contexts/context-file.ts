@@ -43,10 +43,10 @@ export function contextFile(env: EnvironmentVariables): string | null {
 export async function readContexts(env: EnvironmentVariables): Promise<ContextList> {
   const file = contextFile(env);
   if (file === null) return NONE;
-  const { readFile } = await import("node:fs/promises");
+  const { readBytes } = await import("@quorate/runtime/input");
   let text: string;
   try {
-    text = await readFile(file, "utf8");
+    text = (await readBytes(file)).toString();
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" || code === "ENOTDIR") return NONE;

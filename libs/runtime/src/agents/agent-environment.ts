@@ -3,15 +3,15 @@
  * inherit nothing from our services. The file has the format of systemd's `EnvironmentFile`
  * (systemd.exec(5)), and is reread for each run.
  */
-import { readFileSync, statSync } from "node:fs";
 import { type Variables, parseEnvironment } from "@quorate/core";
+import { readBytesSync } from "../files/read-bytes.ts";
 
 const BYTES_MAX = 65_536;
 
 /** Returns no variables if the file is missing, unreadable or too large. */
 export function readAgentEnvironment(file: string): Variables {
   try {
-    return statSync(file).size > BYTES_MAX ? {} : parseEnvironment(readFileSync(file, "utf8"));
+    return parseEnvironment(readBytesSync(file, BYTES_MAX).toString());
   } catch {
     return {};
   }

@@ -1,6 +1,7 @@
 /** Where a configuration value came from: a line of the YAML file, or an environment variable. */
 import type { EnvKind } from "@quorate/setup";
 import {
+  type Alias,
   type Document,
   LineCounter,
   type Pair,
@@ -9,6 +10,7 @@ import {
   isScalar,
   isSeq,
   parseDocument,
+  visit,
 } from "yaml";
 import { z } from "zod";
 import type { ConfigPath } from "./config-path.ts";
@@ -42,7 +44,7 @@ const HARMLESS: ReadonlySet<string> = new Set(["DUPLICATE_KEY", "MULTIPLE_DOCS"]
 
 /** Reads YAML 1.2. An empty file is an empty mapping. */
 export function parseConfigText(source: string, schema: YamlSchema = "core"): ConfigText {
-  const text = source.includes("\n") ? source : source.replaceAll("\r", "\n");
+  const text = withLineFeeds(source);
   const lines = new LineCounter();
   const document = parseDocument(text, {
     lineCounter: lines,
@@ -57,26 +59,59 @@ export function parseConfigText(source: string, schema: YamlSchema = "core"): Co
     message: exhausted ? "is nested too deeply; check the brackets and the indentation" : message,
   }));
   if (document.errors.length > 0) problems.unshift(...whitespaceProblems(text));
-  const isYaml = document.errors.every(({ code }) => HARMLESS.has(code));
-  const guess = isYaml ? valueOf(document) : guessOf(document);
+  const { guess, aliasProblem } = expand(document, lines);
+  const isParsed = document.errors.every(({ code }) => HARMLESS.has(code));
+  if (isParsed && aliasProblem !== null) problems.push(aliasProblem);
   return {
-    value: isYaml ? guess : {},
+    value: isParsed && aliasProblem === null ? guess : {},
     guess,
     problems,
     lineOf: (path) => lineOf(document, lines, path),
   };
 }
 
-function valueOf(document: Document): unknown {
-  return (document.toJS({ maxAliasCount: 100 }) as unknown) ?? {};
+/** Converts a text whose lines end with carriage returns alone, which the parser does not split. */
+export function withLineFeeds(text: string): string {
+  return text.includes("\n") ? text : text.replaceAll("\r", "\n");
 }
 
-function guessOf(document: Document): unknown {
+/** Limits how often aliases are expanded, because a few nested ones can fill all memory. */
+const ALIASES_MAX = 100;
+
+/** Converts the document to plain values. If its aliases cannot be expanded, it counts as empty. */
+function expand(
+  document: Document,
+  lines: LineCounter,
+): { guess: unknown; aliasProblem: SyntaxProblem | null } {
   try {
-    return valueOf(document);
-  } catch {
-    return {}; // the parser has already reported the error
+    const guess = (document.toJS({ maxAliasCount: ALIASES_MAX }) as unknown) ?? {};
+    return { guess, aliasProblem: null };
+  } catch (error) {
+    if (error instanceof ReferenceError)
+      return { guess: {}, aliasProblem: aliasProblemOf(document, lines) };
+    if (document.errors.length === 0) throw error;
+    return { guess: {}, aliasProblem: null }; // the parser has already reported the error
   }
+}
+
+/** Names the first alias without an anchor, or else the first alias. */
+function aliasProblemOf(document: Document, lines: LineCounter): SyntaxProblem {
+  const anchors = new Set<string | undefined>();
+  let first: Alias | undefined;
+  let unknown: Alias | undefined;
+  visit(document, {
+    Value: (_, { anchor }) => void anchors.add(anchor),
+    Alias: (_, alias) => {
+      first ??= alias;
+      if (!anchors.has(alias.source)) unknown ??= alias;
+    },
+  });
+  const { line } = lines.linePos((unknown ?? first)?.range?.[0] ?? 0);
+  const message =
+    unknown === undefined
+      ? `aliases (*NAME) are expanded more than ${ALIASES_MAX} times; write the values out`
+      : "an alias (*NAME) has no anchor (&NAME) before it; quote a value that begins with *";
+  return { line, message };
 }
 
 /** Reports tabs and no-break spaces, for which the parser's own errors are misleading. */

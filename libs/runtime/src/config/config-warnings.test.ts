@@ -132,11 +132,30 @@ test.each([
   expect(loaded(bytes)).toEqual([expect.objectContaining({ from: "Zürich <a@b>" }), []]);
 });
 
-test("reads a Windows-1252 file and warns with the line number", () => {
+test("refuses a value in Windows-1252, and names its line", () => {
   expect(loaded(Buffer.from(YAML, "latin1"))).toEqual([
-    expect.objectContaining({ from: "Zürich <a@b>" }),
-    [expect.stringMatching(/^saved\.yaml:5: is not UTF-8 and was read as Windows-1252/)],
+    undefined,
+    ["saved.yaml:5: has a byte that is not valid UTF-8 text; save the file as UTF-8"],
   ]);
+});
+
+test("accepts a comment in Windows-1252", () => {
+  const bytes = Buffer.concat([Buffer.from("# Köln\n", "latin1"), Buffer.from(YAML)]);
+  expect(loaded(bytes)).toEqual([expect.objectContaining({ from: "Zürich <a@b>" }), []]);
+});
+
+test("refuses an endless file, and names the limit", () => {
+  expect(problemsOf("node", "/dev/zero")).toEqual([
+    "/dev/zero: is larger than the limit of 4 MiB; is it the right file?",
+  ]);
+});
+
+test.each([
+  { name: "too many aliases", list: "*a, ".repeat(101), says: "expanded more than 100 times" },
+  { name: "an alias without an anchor", list: "*a, *b", says: "has no anchor" },
+])("explains $name", ({ list, says }) => {
+  const [, problems] = loaded(`a: &a [1]\nb: [${list}]\n${YAML}`);
+  expect(problems).toEqual([expect.stringMatching(new RegExp(`^saved\\.yaml:2: .*${says}`))]);
 });
 
 test.each([

@@ -1,8 +1,9 @@
 /** Loads the node's YAML file, which all services share. QUORATE_* variables override its keys. */
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { QuorateError } from "@quorate/core";
-import { type DecodedText, decodeText } from "../files/decode-text.ts";
+import { badInputText, isBadInput } from "../files/bad-input.ts";
+import { decodeText } from "../files/decode-text.ts";
+import { readBytesSync } from "../files/read-bytes.ts";
 import { type ConfigProblem, isError, problemText } from "./config-problem.ts";
 import {
   type ConfigSourceText,
@@ -11,6 +12,7 @@ import {
   readConfig,
 } from "./config-reading.ts";
 import type { QuorateConfig } from "./config-schema.ts";
+import { YAML_TEXT } from "./yaml-text-format.ts";
 
 export const DEFAULT_CONFIG_FILE = "/etc/quorate/quorate.yaml";
 
@@ -28,7 +30,7 @@ export function loadConfig(options: {
   readonly env: Environment;
 }): QuorateConfig {
   const file = options.file ?? configFileOf(options.env);
-  return parseConfig({ file, text: readConfigFile(file).text, env: options.env });
+  return parseConfig({ file, text: readConfigFile(file), env: options.env });
 }
 
 /** Like `loadConfig`, for text that has already been read. `file` is used only in messages. */
@@ -40,10 +42,17 @@ export function parseConfig(source: ConfigSourceText): QuorateConfig {
 }
 
 /** @throws QuorateError QUORATE_CONFIG_INVALID */
-export function readConfigFile(file: string): DecodedText {
+export function readConfigFile(file: string): string {
   try {
-    return decodeText(readFileSync(file));
+    return decodeText(readBytesSync(file), YAML_TEXT);
   } catch (cause) {
+    if (isBadInput(cause)) {
+      const details = { reason: cause.message };
+      throw new QuorateError("QUORATE_CONFIG_INVALID", badInputText(file, cause), {
+        cause,
+        details,
+      });
+    }
     const { code = "error" } = cause as NodeJS.ErrnoException;
     const details = { reason: `cannot be read (${code})` };
     const message = `${file}: ${details.reason}`;

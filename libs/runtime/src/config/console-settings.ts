@@ -1,10 +1,11 @@
 /** console.json, which `quorate console enable` writes beside quorate.yaml. */
-import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { QuorateError, isConsoleUrl, reasonOf } from "@quorate/core";
+import { PLAIN_TEXT, QuorateError, isConsoleUrl, reasonOf } from "@quorate/core";
 import { isLoopback, parseHostPort } from "@quorate/setup";
 import { z } from "zod";
+import { badInputText, isBadInput } from "../files/bad-input.ts";
 import { decodeText } from "../files/decode-text.ts";
+import { readBytes } from "../files/read-bytes.ts";
 
 export interface ConsoleSettings {
   /** `HOST:PORT`. The host `*` means all addresses. */
@@ -26,8 +27,10 @@ export function consoleSettingsFile(configFile: string): string {
 /** @throws QuorateError QUORATE_CONFIG_INVALID */
 export async function readConsoleSettings(file: string): Promise<ConsoleSettings> {
   try {
-    return checkConsoleSettings(JSON.parse(decodeText(await readFile(file)).text));
+    return checkConsoleSettings(JSON.parse(decodeText(await readBytes(file), PLAIN_TEXT)));
   } catch (error) {
+    if (isBadInput(error))
+      throw new QuorateError("QUORATE_CONFIG_INVALID", badInputText(file, error));
     const message = `${file}: ${reasonOf(error)}. Run \`quorate console enable\` to write the file`;
     throw new QuorateError("QUORATE_CONFIG_INVALID", message);
   }

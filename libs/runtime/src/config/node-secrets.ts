@@ -1,6 +1,6 @@
 /** Collects every secret that a node's configuration names, so that output can be redacted. */
-import { readFileSync } from "node:fs";
 import { parameterSecrets } from "@quorate/core";
+import { readBytesSync } from "../files/read-bytes.ts";
 import { readAgentEnvironment } from "../agents/agent-environment.ts";
 import type { QuorateConfig } from "./config-schema.ts";
 import { isSecret, namedFiles } from "./referenced-files.ts";
@@ -40,7 +40,7 @@ function settingSecrets(sink: object): readonly string[] {
 
 function textOf(file: string): readonly string[] {
   try {
-    return [readFileSync(file, "utf8").trim()];
+    return [readBytesSync(file).toString().trim()];
   } catch {
     return [];
   }

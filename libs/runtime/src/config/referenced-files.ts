@@ -1,8 +1,10 @@
 /** Lists and validates the files that the configuration names. */
 import { X509Certificate, createPrivateKey } from "node:crypto";
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { reasonOf } from "@quorate/core";
 import { type SinkFile, parseWebhookForm, sinkFiles } from "@quorate/setup";
+import { badInputText, isBadInput } from "../files/bad-input.ts";
+import { readBytesSync } from "../files/read-bytes.ts";
 import { createPacketSeal } from "../keys/packet-hmac.ts";
 import type { ConfigPath } from "./config-path.ts";
 import type { QuorateConfig } from "./config-schema.ts";
@@ -84,8 +86,9 @@ export interface FileFlaw {
 export function fileFlaw({ file, kind }: Pick<NamedFile, "file" | "kind">): FileFlaw | null {
   let text: string;
   try {
-    text = readFileSync(file, "utf8");
+    text = readBytesSync(file).toString();
   } catch (error) {
+    if (isBadInput(error)) return { kind: "wrong", message: badInputText(file, error) };
     const { code = "error" } = error as NodeJS.ErrnoException;
     const message = `${file} cannot be read: ${SYSTEM_WORDS[code] ?? code}`;
     return { kind: "unreadable", message, code };

@@ -1,5 +1,6 @@
 /** Validates a service's configuration: the file, environment overrides, and the files it names. */
 import { QuorateError, isQuorateError } from "@quorate/core";
+import { isBadInput } from "../files/bad-input.ts";
 import { configFindings } from "./config-warnings.ts";
 import { type ConfigProblem, isError, problemText } from "./config-problem.ts";
 import { type ConfigReading, type Environment, readConfig } from "./config-reading.ts";
@@ -38,7 +39,7 @@ export interface VerifyOptions {
  */
 export function verifyConfig(options: VerifyOptions): VerifiedConfig {
   try {
-    return verifyText({ ...options, ...readConfigFile(options.file) });
+    return verifyText({ ...options, text: readConfigFile(options.file) });
   } catch (error) {
     if (!isQuorateError(error)) throw error;
     const problems = [unreadable(options.file, error)];
@@ -48,13 +49,11 @@ export function verifyConfig(options: VerifyOptions): VerifiedConfig {
 
 interface TextOptions extends VerifyOptions {
   readonly text: string;
-  /** The first line that was not valid UTF-8, as reported by `decodeText`. Default: null. */
-  readonly guessedLine?: number | null;
 }
 
 export function verifyText(options: TextOptions): VerifiedConfig {
-  const { service, copies, guessedLine = null, ...source } = options;
-  const { file, text } = source;
+  const { service, copies, ...source } = options;
+  const { text } = source;
   const reading = readConfig({ ...source, networkCopy: copies?.network ?? null });
   const { config, missed } =
     copies === undefined || reading.config === null
@@ -70,7 +69,6 @@ export function verifyText(options: TextOptions): VerifiedConfig {
     ...findings
       .filter(({ path }) => reading.holds(path))
       .map((finding) => reading.locate(finding, finding.severity)),
-    ...(guessedLine === null ? [] : [encodingWarning(file, guessedLine)]),
   ];
   const errors = problems.filter(isError);
   const warnings = problems.filter((problem) => !isError(problem));
@@ -84,12 +82,8 @@ export function verifyText(options: TextOptions): VerifiedConfig {
   };
 }
 
-function unreadable(file: string, { message, details }: QuorateError): ConfigProblem {
+function unreadable(file: string, { message, details, cause }: QuorateError): ConfigProblem {
   const plain = String(details["reason"] ?? message);
-  return { severity: "error", source: file, line: null, field: "", message: plain };
-}
-
-function encodingWarning(source: string, line: number): ConfigProblem {
-  const message = "is not UTF-8 and was read as Windows-1252; save the file as UTF-8";
-  return { severity: "warning", source, line, field: "", message };
+  const line = isBadInput(cause) ? cause.line : null;
+  return { severity: "error", source: file, line, field: "", message: plain };
 }

@@ -1,48 +1,42 @@
-/** Decodes text files in the encodings that editors commonly use. */
+/** Turns the bytes of an input file into text. */
+// oxlint-disable-next-line typescript/triple-slash-reference -- other projects compile this file too
+/// <reference path="./html-encoding-sniffer.d.ts" />
 import { isUtf8 } from "node:buffer";
+import type { TextFormat } from "@quorate/core";
+import sniffEncoding from "html-encoding-sniffer";
+import { badInput } from "./bad-input.ts";
 
-export interface DecodedText {
-  readonly text: string;
-  /**
-   * If the text is not UTF-8 and was decoded as Windows-1252, the number of the first offending
-   * line. Otherwise null.
-   */
-  readonly guessedLine: number | null;
-}
+/** The first bytes of compressed files, such as Pacemaker's scheduler inputs, by their unpacker. */
+const COMPRESSED: Readonly<Record<string, string>> = {
+  gunzip: "1f8b",
+  bunzip2: "425a68",
+  unxz: "fd377a",
+  unzstd: "28b52ffd",
+};
 
-const LINE_FEED = 0x0a;
-const DECLARED = /^<\?xml[^>]{0,100}\sencoding\s*=\s*["']([\w.-]{1,40})["']/;
-
-/** Decodes UTF-8, UTF-16 with a byte order mark, or a declared XML encoding. Strips the mark. */
-export function decodeText(bytes: Buffer): DecodedText {
-  const encoding = markedEncoding(bytes) ?? (isUtf8(bytes) ? "utf-8" : declaredEncoding(bytes));
-  if (encoding !== null)
-    return { text: new TextDecoder(encoding).decode(bytes), guessedLine: null };
-  return { text: new TextDecoder("windows-1252").decode(bytes), guessedLine: foreignLine(bytes) };
-}
-
-function markedEncoding(bytes: Buffer): string | null {
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return "utf-16le";
-  return bytes[0] === 0xfe && bytes[1] === 0xff ? "utf-16be" : null;
-}
-
-function declaredEncoding(bytes: Buffer): string | null {
-  const label = DECLARED.exec(bytes.toString("latin1", 0, 200))?.[1];
-  if (label === undefined || /^utf-?8$/i.test(label)) return null;
-  try {
-    return new TextDecoder(label).encoding;
-  } catch {
-    return null; // unknown encoding
+/**
+ * Decodes in the encoding that a byte order mark or an XML declaration names, or else as UTF-8.
+ * Invalid bytes become U+FFFD, which is harmless in a comment.
+ * @throws BadInput if an invalid byte or a NUL stands outside the comments of `format`.
+ */
+export function decodeText(bytes: Buffer, format: TextFormat): string {
+  const encoding = sniffEncoding(bytes, { xml: true });
+  const text = new TextDecoder(encoding, { ignoreBOM: format.keepsMark === true }).decode(bytes);
+  // In valid UTF-8, U+FFFD is an ordinary character. CIBs and backups can contain it.
+  const faults = isUtf8(bytes) ? ["\0"] : ["\0", "\uFFFD"];
+  const hasFault = (part: string): boolean => faults.some((fault) => part.includes(fault));
+  if (!hasFault(text)) return text;
+  for (const value of format.valuesOf(text)) {
+    if (hasFault(value.text)) throw notText(bytes, encoding, value.line);
   }
+  return text;
 }
 
-function foreignLine(bytes: Buffer): number {
-  let line = 1;
-  for (let from = 0; from < bytes.length; line += 1) {
-    const end = bytes.indexOf(LINE_FEED, from);
-    const to = end < 0 ? bytes.length : end;
-    if (!isUtf8(bytes.subarray(from, to))) break;
-    from = to + 1;
-  }
-  return line;
+function notText(bytes: Buffer, encoding: string, line: number): Error {
+  const start = bytes.toString("hex", 0, 4);
+  const [unpacker] = Object.entries(COMPRESSED).find(([, magic]) => start.startsWith(magic)) ?? [];
+  if (unpacker !== undefined)
+    return badInput("EILSEQ", `is compressed; unpack it with ${unpacker}`);
+  const message = `has a byte that is not valid ${encoding} text; save the file as UTF-8`;
+  return badInput("EILSEQ", message, line);
 }

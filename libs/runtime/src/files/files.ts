@@ -1,22 +1,28 @@
 /** Reads and writes small files: configuration, secrets, ids. Larger data belongs in the store. */
 import { randomBytes } from "node:crypto";
 import { constants } from "node:fs";
-import { access, open, readFile, rename, rm } from "node:fs/promises";
+import { access, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { type BootId, QuorateError } from "@quorate/core";
+import { badInputText, isBadInput } from "./bad-input.ts";
+import { readBytes } from "./read-bytes.ts";
 
 function isErrno(error: unknown, code: string): boolean {
   return error instanceof Error && (error as NodeJS.ErrnoException).code === code;
 }
 
 /**
- * Reads a file as UTF-8.
- * @throws QuorateError QUORATE_NOT_FOUND if it does not exist. Other I/O errors propagate.
+ * Reads a key or one of our own files as UTF-8. Unlike `decodeText`, keeps a byte order mark and
+ * refuses no byte, because every release must read the same key from a file.
+ * @throws QuorateError QUORATE_NOT_FOUND if it does not exist, or QUORATE_CONFIG_INVALID if it is
+ *   too large. Other I/O errors propagate.
  */
 export async function readText(path: string): Promise<string> {
   try {
-    return await readFile(path, "utf8");
+    return (await readBytes(path)).toString();
   } catch (error) {
+    if (isBadInput(error))
+      throw new QuorateError("QUORATE_CONFIG_INVALID", badInputText(path, error), { cause: error });
     if (isErrno(error, "ENOENT"))
       throw new QuorateError("QUORATE_NOT_FOUND", `${path}: no such file`, { cause: error });
     throw error;

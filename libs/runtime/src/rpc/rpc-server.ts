@@ -1,5 +1,5 @@
 /** Serves gRPC on unix sockets and, if configured, on TCP. */
-import { chmodSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, rmSync } from "node:fs";
 import { connect as dial } from "node:net";
 import {
   Metadata,
@@ -13,6 +13,7 @@ import {
   setLogVerbosity,
 } from "@grpc/grpc-js";
 import { AssertionError, QuorateError, isQuorateError } from "@quorate/core";
+import { readBytesSync } from "../files/read-bytes.ts";
 import type { TlsFiles } from "../bus/bus-link.ts";
 import type { Logger } from "../logger.ts";
 import { LOCAL_KEEPALIVE, rpcChannelOptions } from "./rpc-client.ts";
@@ -124,8 +125,8 @@ function bindError(address: string, cause: Error): QuorateError {
 
 function mutualTls(tls: TlsFiles): ServerCredentials {
   return ServerCredentials.createSsl(
-    readFileSync(tls.caFile),
-    [{ cert_chain: readFileSync(tls.certFile), private_key: readFileSync(tls.keyFile) }],
+    readBytesSync(tls.caFile),
+    [{ cert_chain: readBytesSync(tls.certFile), private_key: readBytesSync(tls.keyFile) }],
     true,
   );
 }

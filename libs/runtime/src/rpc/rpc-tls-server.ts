@@ -3,12 +3,12 @@
  * certificates that no trusted CA has signed, so this module accepts the connections itself.
  */
 import { X509Certificate } from "node:crypto";
-import { readFile } from "node:fs/promises";
 import type { AddressInfo } from "node:net";
 import { type SecureContextOptions, type TLSSocket, createServer } from "node:tls";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { QuorateError, reasonOf } from "@quorate/core";
 import { parseHostPort } from "@quorate/setup";
+import { readBytes } from "../files/read-bytes.ts";
 import type { TlsFiles } from "../bus/bus-link.ts";
 import { pinOf } from "../keys/derived-keys.ts";
 import type { Logger } from "../logger.ts";
@@ -168,7 +168,7 @@ async function readTls({ caFile, certFile, keyFile }: TlsFiles): Promise<{
   readonly authorities: readonly X509Certificate[];
 }> {
   const [ca, cert, key] = await Promise.all(
-    [caFile, certFile, keyFile].map((file) => readFile(file, "utf8")),
+    [caFile, certFile, keyFile].map(async (file) => (await readBytes(file)).toString()),
   );
   return {
     context: { cert: cert!, key: key!, minVersion: "TLSv1.3" },

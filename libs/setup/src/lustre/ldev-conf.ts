@@ -3,7 +3,7 @@
  * also refuses lines that would let two nodes use one pool or device.
  */
 import { type Issue, type Result, err, ok } from "@quorate/core";
-import { configLines } from "../config-lines.ts";
+import { HASH_COMMENTS } from "../config-lines.ts";
 import { lineIssue } from "../imported-cluster-model.ts";
 import {
   type LustreTarget,
@@ -32,7 +32,7 @@ export function readLdevConf(text: string): Result<LdevConf, readonly Issue[]> {
   const errors: Issue[] = [];
   const warnings: Issue[] = [];
   const index = new Map<string, LustreTarget>();
-  for (const line of configLines(text, /#.*/)) {
+  for (const line of HASH_COMMENTS.valuesOf(text)) {
     const read = readLdevLine(line);
     if (!read.ok) {
       errors.push(lineIssue(line.line, "", read.error));

@@ -3,10 +3,10 @@
  * `quorate-power NAME ARGUMENTS…`. Exit code 0 means success. The device drivers are loaded lazily,
  * because the STONITH plug-in lists the hosts before each fencing and that must be fast.
  */
-import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { reasonOf } from "@quorate/core";
 import { type PowerFile, parsePowerFile } from "@quorate/fencing-gateway";
+import { badInputText, isBadInput, readBytes } from "@quorate/runtime/input";
 import { OUTLET, type PowerCommand, parsePowerCommand } from "./parse-power-command.ts";
 import type { PowerSwitch } from "./power-switch.ts";
 
@@ -82,7 +82,8 @@ async function useDevices(task: (power: PowerSwitch) => Promise<void>): Promise<
  */
 async function readPower(dir: string | null): Promise<PowerFile> {
   const file = process.env["QUORATE_POWER_FILE"] ?? (dir === null ? DEFAULT_FILE : join(dir, FILE));
-  const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
+  const text = await readBytes(file).then(String, (error: NodeJS.ErrnoException) => {
+    if (isBadInput(error)) throw new Refused(badInputText(file, error), EXIT.configuration);
     const why = `${file}: cannot be read (${error.code ?? "error"})`;
     throw new Refused(`${why}; this file maps nodes to outlets`, EXIT.configuration);
   });

@@ -5,10 +5,10 @@
  * ssh2. Devices keep their firmware for decades, so legacy algorithms are allowed as a last resort.
  */
 import { createHash } from "node:crypto";
-import { readFile } from "node:fs/promises";
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
 import { Timer, cappedDelayMs } from "@quorate/runtime/timer";
+import { readBytes } from "@quorate/runtime/input";
 
 export interface SshTarget {
   readonly host: string;
@@ -123,7 +123,7 @@ export async function openTerminal(
 }
 
 async function readKey(file: string): Promise<string> {
-  return readFile(file, "utf8").catch(() => {
+  return readBytes(file).then(String, () => {
     throw new LoginFailed("the private key cannot be read");
   });
 }

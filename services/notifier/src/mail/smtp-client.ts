@@ -3,7 +3,6 @@
  * imports nodemailer.
  */
 import { once } from "node:events";
-import { readFile } from "node:fs/promises";
 import { type Socket, connect } from "node:net";
 import { callbackify } from "node:util";
 import { reasonOf } from "@quorate/core";
@@ -13,6 +12,7 @@ import { type EmailSinkConfig, isLoopback } from "@quorate/setup";
 import { type NodemailerError, createTransport } from "nodemailer";
 import MimeNode from "nodemailer/lib/mime-node";
 import { cappedDelayMs } from "@quorate/runtime/timer";
+import { readBytes } from "@quorate/runtime/input";
 import type { EmailMessage } from "./email-message.ts";
 import { formsOfLogin, hideSecrets } from "../programs/hide-secrets.ts";
 import { addressLiteral, fullName } from "./ehlo-name.ts";
@@ -92,7 +92,7 @@ async function converse(
   const tls = {
     rejectUnauthorized: verifies,
     ...(verifies && caFile === undefined ? { secureContext: recipientTrust() } : {}),
-    ...(caFile === undefined ? {} : { ca: await readFile(caFile) }),
+    ...(caFile === undefined ? {} : { ca: await readBytes(caFile) }),
   };
   const ownName = smtp.name ?? (await fullName());
   const connecting = async (): Promise<{ readonly connection: Socket; readonly name: string }> => {

@@ -1,11 +1,11 @@
 /** Builds a webhook's headers and body for an event, in the form that the service expects. */
 import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { ClusterEvent } from "@quorate/core";
 import { alertUpdatesOf } from "@quorate/notifier";
 import { type WebhookForm, namesIn, parseWebhookForm } from "@quorate/setup";
 import { type CloudEvent, eventToCloudEvent } from "@quorate/wire";
+import { badInputText, isBadInput, readBytes } from "@quorate/runtime/input";
 import { type FormContext, fillForm } from "./render-webhook-template.ts";
 
 export interface Content {
@@ -107,7 +107,9 @@ function inHeader(value: string): string {
  */
 async function readForm(form: string): Promise<WebhookForm> {
   const file = fileOf(form);
-  const text = await readFile(file, "utf8");
+  const text = await readBytes(file).then(String, (error: unknown) => {
+    throw isBadInput(error) ? new Error(badInputText(file, error)) : error;
+  });
   try {
     return parseWebhookForm(text);
   } catch (error) {

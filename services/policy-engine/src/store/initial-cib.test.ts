@@ -77,7 +77,7 @@ test("a document is read in UTF-16, or in the encoding that it declares", async 
   writeFileSync(file, Buffer.from(`<?xml version="1.0" encoding="ISO-8859-1"?>${text}`, "latin1"));
   expect(await readInitialCib(file)).toContain("Größe");
   writeFileSync(file, Buffer.from(text, "latin1"));
-  await expect(readInitialCib(file)).rejects.toThrow(/is not UTF-8: .*cib\.xml:1;/);
+  await expect(readInitialCib(file)).rejects.toThrow(/cib\.xml:1: .* save the file as UTF-8/);
 });
 
 test("a configuration that is too large is refused with its size", async () => {

@@ -1,9 +1,8 @@
 /** Reads and validates the initial CIB, which the first leader proposes at bootstrap. */
-import { readFile } from "node:fs/promises";
-import { liveErrors, maskedValueErrors, parseCib } from "@quorate/cib";
+import { XML_LIMITS, XML_TEXT, liveErrors, maskedValueErrors, parseCib } from "@quorate/cib";
 import { INITIAL_CIB_BYTES_MAX, configurationText } from "@quorate/policy-engine";
 import { QuorateError, reasonOf } from "@quorate/core";
-import { decodeText } from "@quorate/runtime";
+import { badInputText, decodeText, isBadInput, readBytes } from "@quorate/runtime/input";
 
 /**
  * Reads the initial CIB, or returns null if no file is configured. Drops the status section, which
@@ -12,11 +11,7 @@ import { decodeText } from "@quorate/runtime";
  */
 export async function readInitialCib(file: string | null): Promise<string | null> {
   if (file === null) return null;
-  const { text: source, guessedLine } = decodeText(await readBytes(file));
-  if (guessedLine !== null) {
-    throw invalid(`is not UTF-8: ${file}:${guessedLine}; convert it, for example with iconv`);
-  }
-  const parsed = parseCib(source);
+  const parsed = parseCib(await readXml(file));
   const issues = parsed.ok
     ? [...liveErrors(parsed.value.cib.root), ...maskedValueErrors(parsed.value.cib.root)]
     : parsed.error.issues;
@@ -34,11 +29,12 @@ export async function readInitialCib(file: string | null): Promise<string | null
   return text;
 }
 
-async function readBytes(file: string): Promise<Buffer> {
+async function readXml(file: string): Promise<string> {
   try {
-    return await readFile(file);
+    return decodeText(await readBytes(file, XML_LIMITS.lengthMax), XML_TEXT);
   } catch (cause) {
-    throw invalid(`cannot be read: ${reasonOf(cause)}`);
+    const reason = isBadInput(cause) ? badInputText(file, cause) : reasonOf(cause);
+    throw invalid(`cannot be read: ${reason}`);
   }
 }
 

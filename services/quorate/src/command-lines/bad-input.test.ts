@@ -55,6 +55,7 @@ test.each([
     exit: 65,
     says: /^external\.xml:1:\d+: error: .*entities of a document type declaration are not read/,
   },
+  { file: "/dev/zero", exit: 65, says: /zero: is larger than the limit of 64 MiB/ },
   {
     file: "empty.xml",
     exit: 65,
@@ -63,17 +64,17 @@ test.each([
   {
     file: "packed.xml.gz",
     exit: 65,
-    says: /packed\.xml\.gz cannot be read: it is compressed; unpack it with gunzip/,
+    says: /packed\.xml\.gz: is compressed; unpack it with gunzip/,
   },
   {
     file: "binary.xml",
     exit: 65,
-    says: /binary\.xml cannot be read: the byte 0x00 at line 1, column 5 is not valid UTF-8 text/,
+    says: /binary\.xml:1: has a byte that is not valid UTF-8 text/,
   },
   {
     file: "latin.xml",
     exit: 65,
-    says: /latin\.xml cannot be read: the byte 0xf6 at line 1, column 13\d is not valid UTF-8 text/,
+    says: /latin\.xml:1: has a byte that is not valid UTF-8 text; save the file as UTF-8/,
   },
   { file: "folder", exit: 66, says: /folder cannot be read: it is a directory/ },
   { file: "missing.xml", exit: 66, says: /missing\.xml cannot be read: there is no such file/ },

@@ -16,6 +16,7 @@ import {
 import type { QuorateConfig } from "@quorate/runtime";
 import { CONFIG_DIRECTORY, weaknessOfKey } from "@quorate/setup";
 import { isParticipating } from "@quorate/wire";
+import { decodeText, readBytes } from "@quorate/runtime/input";
 import { environmentBeside } from "../configuration/environment-file.ts";
 import { networkChanges } from "../../output/render-network.ts";
 import type { BootstrapMachine } from "./bootstrap-machine.ts";
@@ -170,12 +171,13 @@ async function portsOf({ nats }: QuorateConfig): Promise<ClusterNetwork["ports"]
 async function writeFiles(config: QuorateConfig, network: ClusterNetwork): Promise<void> {
   const runtime = await import("@quorate/runtime");
   const { cluster, node, paths, nats } = config;
-  const text = await runtime.readText(CONFIG_FILE);
+  const bytes = await readBytes(CONFIG_FILE);
+  const text = decodeText(bytes, runtime.YAML_TEXT);
   await runtime.writePreviousBus(paths, nats);
   await runtime.writeNetwork(paths, network);
   const ring = await runtime.readKeyRing(paths);
   await runtime.writeBusFiles({ cluster, node, network, paths, ring, now: new Date() });
-  await runtime.writeDurable(`${CONFIG_FILE}.before-adopt`, text, 0o600);
+  await runtime.writeDurable(`${CONFIG_FILE}.before-adopt`, bytes, 0o600);
   await runtime.writeDurable(CONFIG_FILE, runtime.adoptedText(text), 0o644);
 }
 

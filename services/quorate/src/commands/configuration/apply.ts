@@ -13,6 +13,7 @@ import {
 } from "@quorate/cli";
 import type { AppliedConfiguration, ApplyRequest, QuorateClient } from "@quorate/client";
 import { isQuorateError } from "@quorate/core";
+import { CRM_TEXT } from "@quorate/dialects";
 import type { Command } from "commander";
 import { withProgress } from "../../output/progress.ts";
 import { targetOf } from "../../targets/cib-target.ts";
@@ -70,7 +71,7 @@ export function addApplyCommand(program: Command, cli: Cli): void {
 async function apply(cli: Cli, file: string, options: ApplyOptions): Promise<number> {
   const { check = false, dryRun = false, prune = false, allowRestart = false, ifVersion } = options;
   const name = file === "-" ? "standard input" : file;
-  const text = await readInputFile(file, cli.environment);
+  const text = await readInputFile(file, cli.environment, CRM_TEXT);
   if (/^\s*</.test(text))
     throw new CommandFailure(
       EXIT.badData,

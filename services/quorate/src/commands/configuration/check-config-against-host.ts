@@ -1,12 +1,14 @@
 /** Checks a configuration against this machine's addresses, directories, programs and cluster. */
-import { readFile, stat } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
+import { XML_LIMITS, XML_TEXT } from "@quorate/cib";
 import type { CliEnvironment } from "@quorate/cli";
 import { agentsMissingHere, checkText, programsMissingHere } from "@quorate/agent-discovery";
 import { listWarning } from "@quorate/policy-engine";
 import { mayRunOn, preflightNeeds } from "@quorate/health";
 import type { ConfigPath, ConfigProblem, ConfigReading, QuorateConfig } from "@quorate/runtime";
+import { badInputText, decodeText, isBadInput, readBytes } from "@quorate/runtime/input";
 
 type Found = Parameters<ConfigReading["locate"]>;
 
@@ -78,8 +80,10 @@ async function missingPrograms(
   { node, nodes, paths, policyEngine }: QuorateConfig,
   environment: CliEnvironment,
 ): Promise<Found[]> {
+  const { initialCib } = policyEngine;
   const text =
-    (await runningCib(paths.run, environment)) ?? (await textOf(policyEngine.initialCib));
+    (await runningCib(paths.run, environment)) ??
+    (initialCib === null ? null : await readXml(initialCib).catch(() => null));
   const cib = text === null ? null : checkText(text, true).cib;
   if (cib === null) return [];
   const isWitness = nodes.some(({ name, witness }) => name === node && witness === true);
@@ -104,13 +108,8 @@ async function runningCib(run: string, environment: CliEnvironment): Promise<str
   }
 }
 
-async function textOf(file: string | null): Promise<string | null> {
-  if (file === null) return null;
-  const { decodeText } = await import("@quorate/runtime");
-  return readFile(file).then(
-    (bytes) => decodeText(bytes).text,
-    () => null,
-  );
+async function readXml(file: string): Promise<string> {
+  return decodeText(await readBytes(file, XML_LIMITS.lengthMax), XML_TEXT);
 }
 
 /**
@@ -132,8 +131,13 @@ async function initialCibProblems({ policyEngine }: QuorateConfig): Promise<Foun
   const { initialCib: file } = policyEngine;
   if (file === null) return [];
   const path = ["policyEngine", "initialCib"];
-  const text = await textOf(file);
-  if (text === null) return [[{ path, message: `${file} cannot be read` }, "error"]];
+  let text: string;
+  try {
+    text = await readXml(file);
+  } catch (error) {
+    const message = isBadInput(error) ? badInputText(file, error) : `${file} cannot be read`;
+    return [[{ path, message }, "error"]];
+  }
   const errors = checkText(text, true).issues.filter(({ severity }) => severity === "error");
   if (errors.length === 0) return [];
   const advice = `see: quorate cib verify --live ${file}`;

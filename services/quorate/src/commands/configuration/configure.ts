@@ -13,7 +13,7 @@ import {
   withChangeFormat,
 } from "@quorate/cli";
 import { type ChangeMode, metaIntent } from "@quorate/operations";
-import { type ReadStatements, readArguments, readStatements } from "@quorate/dialects";
+import { CRM_TEXT, type ReadStatements, readArguments, readStatements } from "@quorate/dialects";
 import type { Command } from "commander";
 import { type Target, targetOf } from "../../targets/cib-target.ts";
 import { applyStatements, changeCib } from "./change-cib.ts";
@@ -106,7 +106,7 @@ async function configure(
             }),
         });
       }
-      const text = await readInputFile("-", cli.environment);
+      const text = await readInputFile("-", cli.environment, CRM_TEXT);
       return change(readStatements(text), "create", "standard input");
     }
     case "show":
@@ -138,7 +138,7 @@ async function configure(
       return verifyCib(cli, target.file ?? undefined, { live: target.file === null });
     case "load": {
       const { mode, from } = loadOf(rest);
-      const text = await readInputFile(from, cli.environment);
+      const text = await readInputFile(from, cli.environment, CRM_TEXT);
       if (/^\s*</.test(text)) {
         const instead = `quorate cib replace ${from}`;
         throw new CommandFailure(

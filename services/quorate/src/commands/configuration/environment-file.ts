@@ -1,7 +1,7 @@
 /** Reads the environment file that the systemd units pass to the services. */
-import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type Variables, parseEnvironment } from "@quorate/core";
+import { readBytes } from "@quorate/runtime/input";
 
 /**
  * Reads the file named `environment` in the directory of `configFile`. Returns no variables if that
@@ -9,7 +9,7 @@ import { type Variables, parseEnvironment } from "@quorate/core";
  */
 export async function environmentBeside(configFile: string): Promise<Variables> {
   try {
-    return parseEnvironment(await readFile(join(dirname(configFile), "environment"), "utf8"));
+    return parseEnvironment(String(await readBytes(join(dirname(configFile), "environment"))));
   } catch {
     return {}; // the file is optional for systemd too
   }

@@ -499,13 +499,13 @@ test.each([
     name: "a binary file",
     args: ["--ha-cf", "authkey", "--authkeys", "authkeys"],
     exit: 65,
-    says: /^authkey is not a text file/,
+    says: /^authkey:1: has a byte that is not valid UTF-8 text/,
   },
   {
     name: "a file that is too large",
     args: ["--ha-cf", "large", "--authkeys", "authkeys"],
     exit: 65,
-    says: /^large is larger than 128 KiB/,
+    says: /^large: is larger than the limit of 128 KiB/,
   },
   {
     name: "swapped files",

@@ -2,6 +2,8 @@
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { type NodeName, isSameNode } from "@quorate/core";
 import {
+  COMMENT_LINES,
+  HASH_COMMENTS,
   type AddressSources,
   type CibNode,
   CONFIG_DIRECTORY,
@@ -139,10 +141,11 @@ interface Old {
 }
 
 async function readOld(cli: Cli, files: OldFiles): Promise<Old> {
-  const text = await readOldFile(files.config, cli.environment);
+  const format = files.kind === "heartbeat" ? HASH_COMMENTS : COMMENT_LINES;
+  const text = await readOldFile(files.config, cli.environment, format);
   if (files.kind === "heartbeat") {
     const old = accept(cli, files.config, readHaCf(text));
-    const keys = await readOldFile(files.key, cli.environment);
+    const keys = await readOldFile(files.key, cli.environment, COMMENT_LINES);
     return { old, key: accept(cli, files.key, readAuthkeys(keys)).key };
   }
   const old: CorosyncCluster = accept(cli, files.config, readCorosyncConf(text));

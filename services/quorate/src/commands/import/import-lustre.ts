@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { type Cli, CommandFailure, type OutputOption } from "@quorate/cli";
 import { isQuorateError } from "@quorate/core";
 import {
+  HASH_COMMENTS,
   type FailoverUnit,
   LUSTRE_MOUNT_DIRECTORY,
   failoverUnits,
@@ -27,7 +28,7 @@ const KIB_MAX = 4_096;
 export async function importLustre(cli: Cli, options: LustreOptions): Promise<void> {
   const { ldevConf, outputDir, outputAs } = options;
   const { environment } = cli;
-  const source = await readOldFile(ldevConf, environment, KIB_MAX);
+  const source = await readOldFile(ldevConf, environment, HASH_COMMENTS, KIB_MAX);
   const conf = accept(cli, ldevConf, readLdevConf(source));
   const units = failoverUnits(conf.targets);
   const known = hasHostWithDomain(conf.targets) ? await clusterNodes(cli) : null;

@@ -5,7 +5,13 @@ import { type XmlElement, configuredWait } from "@quorate/cib";
 import type { CliEnvironment } from "@quorate/cli";
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import { readDisk } from "@quorate/fencing-gateway";
-import { type HeaderSeconds, type OldSbd, readSbdConfig, sbdConfigDevices } from "@quorate/setup";
+import {
+  SHELL_COMMENTS,
+  type HeaderSeconds,
+  type OldSbd,
+  readSbdConfig,
+  sbdConfigDevices,
+} from "@quorate/setup";
 import { onEachDevice } from "../sbd/sbd-devices.ts";
 import { readOldFile } from "./read-old-config.ts";
 
@@ -28,7 +34,7 @@ export async function readOldSbd(
   const usual = PLACES.map((place) => join(environment.etcDirectory ?? "/etc", place));
   const file = given ?? usual.find((path) => existsSync(path));
   if (file === undefined) return null;
-  const text = await readOldFile(file, environment);
+  const text = await readOldFile(file, environment, SHELL_COMMENTS);
   const namesDisk = /^\s*(?:export\s+)?SBD_DEVICE=["']?[^\s"']/m.test(text);
   const isUsed = given !== undefined || namesDisk || (cib !== null && configuredWait(cib) !== 0);
   if (!isUsed) return null;

@@ -1,6 +1,6 @@
 /** Reads the input of `quorate notify add`, with the secret files that it names. */
 import { type Cli, CommandFailure, EXIT, readInputFile, writeWarnings } from "@quorate/cli";
-import { type SharedSink, zoneAbbreviationWarning } from "@quorate/core";
+import { PLAIN_TEXT, type SharedSink, zoneAbbreviationWarning } from "@quorate/core";
 import { parseRecipientFile } from "@quorate/runtime";
 import { secretFilesOf } from "@quorate/setup";
 
@@ -25,7 +25,10 @@ export async function readRecipientFile(
     if (warning !== null) writeWarnings(cli, [`${config.name}: quiet.timeZone: ${warning}`]);
     const secrets: Record<string, string> = {};
     for (const path of secretFilesOf(config))
-      secrets[path] = (await readInputFile(path, cli.environment)).replace(/\r?\n$/, "");
+      secrets[path] = (await readInputFile(path, cli.environment, PLAIN_TEXT)).replace(
+        /\r?\n$/,
+        "",
+      );
     shared.push({ settings: { ...config }, secrets });
   }
   return shared;

@@ -58,7 +58,9 @@ interface AddOptions {
 async function add(cli: Cli, file: string, options: AddOptions): Promise<number> {
   // Imported lazily: the YAML parser and the schemas are slow to load
   const { readRecipientFile } = await import("./recipient-file.ts");
-  const added = await readRecipientFile(cli, file, await readInputFile(file, cli.environment));
+  const { YAML_TEXT } = await import("@quorate/runtime");
+  const text = await readInputFile(file, cli.environment, YAML_TEXT);
+  const added = await readRecipientFile(cli, file, text);
   const names = added.map(nameOf);
   const unknown = added.flatMap(unknownEventsOf);
   await changeSharedSinks(cli, (present) => {

@@ -1,6 +1,7 @@
 /** Finds the file system whose id and handle ranges `quorate pvfs2 generate` must keep. */
 import { type Cli, CommandFailure, EXIT, readInputFile } from "@quorate/cli";
 import {
+  PVFS2_CONF_TEXT,
   CONF_PATH,
   type ClusterDescription,
   type ConfFile,
@@ -17,7 +18,7 @@ import { visibleLine } from "@quorate/terminal";
 export async function readExisting(cli: Cli, given: string | undefined): Promise<ConfFile | null> {
   if (given === undefined && !(await isInstalled(cli))) return null;
   const name = given ?? CONF_PATH;
-  return { name, text: await readInputFile(name, cli.environment) };
+  return { name, text: await readInputFile(name, cli.environment, PVFS2_CONF_TEXT) };
 }
 
 /** A file that cannot be read still counts as installed. */

@@ -125,13 +125,13 @@ async function chooseTolerance({ pauseTolerance }: ClusterDescription): Promise<
  */
 async function readClusterFile(cli: Cli, file: string): Promise<ClusterDescription> {
   const name = file === "-" ? "standard input" : file;
-  const text = await readInputFile(file, cli.environment);
+  // imported lazily: slow to load
+  const { YAML_TEXT, dottedPath, parseConfigText } = await import("@quorate/runtime");
+  const text = await readInputFile(file, cli.environment, YAML_TEXT);
   if (text.length > LENGTH_MAX) {
     const message = `${name} has ${text.length} characters; the limit is ${LENGTH_MAX}`;
     throw new CommandFailure(EXIT.badData, message);
   }
-  // imported lazily: slow to load
-  const { dottedPath, parseConfigText } = await import("@quorate/runtime");
   const source = parseConfigText(text, "failsafe");
   const refuse = (problems: readonly string[]): CommandFailure => {
     for (const problem of problems) cli.environment.writeError(`${visibleLine(problem)}\n`);

@@ -9,12 +9,14 @@ import {
   readInputFile,
 } from "@quorate/cli";
 import {
+  PVFS2_CONF_TEXT,
   HOSTS_FILE,
   type Pvfs2Check,
   checkPvfs2,
   parseHosts,
   readPvfs2Config,
 } from "@quorate/pvfs2";
+import { HASH_COMMENTS } from "@quorate/setup";
 import type { Command } from "commander";
 import { longestFailover } from "../failover-time/longest-failover.ts";
 import { countFindings, renderPvfs2Check } from "../../output/render-pvfs2-check.ts";
@@ -58,14 +60,16 @@ async function check(
   const files = await Promise.all(
     names.map(async (name) => ({
       name: nameOf(name),
-      text: await readInputFile(name, cli.environment),
+      text: await readInputFile(name, cli.environment, PVFS2_CONF_TEXT),
     })),
   );
   const cib = cibName === undefined ? null : (await readCibFile(cli, cibName)).cib;
   const found = checkPvfs2(readPvfs2Config(files), {
     cib,
     budget: cib === null ? null : await longestFailover(cli, cib),
-    addressesOf: parseHosts(await cli.environment.readFile(HOSTS_FILE).catch(() => "")),
+    addressesOf: parseHosts(
+      await cli.environment.readFile(HOSTS_FILE, HASH_COMMENTS).catch(() => ""),
+    ),
     programs: await readServerPrograms(cib, cli.environment),
   });
   const cibFile = nameOf(cibName ?? "");

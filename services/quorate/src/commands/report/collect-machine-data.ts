@@ -4,6 +4,7 @@
  */
 import { readFile } from "node:fs/promises";
 import { arch, release, version as kernel } from "node:os";
+import { readBytes } from "@quorate/runtime/input";
 import type { ReportPart } from "./collect.ts";
 
 const PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
@@ -45,7 +46,7 @@ export function machineParts(options: MachineOptions): readonly ReportPart[] {
         return `${own}${release()} ${arch()}\n${kernel()}\n${system}`;
       },
     },
-    { name: "quorate.yaml", make: async () => withoutPaths(await readFile(configFile, "utf8")) },
+    { name: "quorate.yaml", make: async () => withoutPaths(String(await readBytes(configFile))) },
     { name: "units.txt", make: tool("systemctl", "--no-pager", "status", "--lines=0", "quorate*") },
     { name: "addresses.txt", make: tool("ip", "address") },
     { name: "disks.txt", make: tool("df", "-hT") },

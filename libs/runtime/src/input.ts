@@ -1,0 +1,4 @@
+/** `@quorate/runtime/input`: reads users' files without loading the bus, store or logger modules. */
+export { type BadInput, badInputText, isBadInput } from "./files/bad-input.ts";
+export { decodeText } from "./files/decode-text.ts";
+export { readBytes, readBytesSync } from "./files/read-bytes.ts";
