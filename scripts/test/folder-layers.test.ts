@@ -25,6 +25,7 @@ const LAYERS = [
   "preview",
   "rolling",
   "consensus",
+  "migration",
   "requests",
   "local",
   "background",

@@ -53,6 +53,8 @@ export const FEATURE_LEVEL = 10;
  * stores of every level, but below this one it is no DC and fences no node.
  */
 export const LOWEST_LEVEL = 9;
+/** The oldest release whose nodes can run beside this one. It supports `LOWEST_LEVEL`. */
+export const PREVIOUS_RELEASE = "0.8.0";
 /** The feature level that is assumed for a node that reports none. */
 export const FIRST_LEVEL = 1;
 export const SNAPSHOTS_LEVEL = 2;
@@ -153,3 +155,5 @@ export const DISK_LEVEL = 9;
 export const FAILED_MIGRATION_LEVEL = 9;
 /** From this level on, a claim does not repeat a history that the log has (ADR 0006). */
 export const SHORT_CLAIM_LEVEL = 9;
+/** From this level on, snapshots have a format that release 0.8.0 refuses. */
+export const GUARDED_SNAPSHOTS_LEVEL = 10;

@@ -1,5 +1,5 @@
 /** The replicated document of accepted conditions, and its effect on their severity. */
-import { HEALTH_LEVEL, type WallMs } from "@quorate/core";
+import type { WallMs } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 import type { Condition, Finding } from "./condition.ts";
 import { CATALOGUE, entryName, entryOf } from "./finding.ts";
@@ -12,13 +12,13 @@ export interface Acceptance {
   readonly subject: string | null;
   readonly by: string;
   readonly untilMs: WallMs | null;
-  /** Set for a state that `upgrade finish` found. It covers that subject only, and ends with it. */
+  /** Set for a state that an upgrade found. It covers that subject only, and ends with it. */
   readonly isInherited?: true;
-  /** The one case of the kind that an inherited acceptance covers. From 0.8.0. */
+  /** The one case of the kind that an inherited acceptance covers. Absent in older documents. */
   readonly reason?: string;
 }
 
-type State = Pick<Replica, "documents" | "featureLevel">;
+type State = Pick<Replica, "documents">;
 
 /** Returns the acceptances that are in force. A damaged entry accepts nothing. */
 export function parseAcceptances(text: string | undefined, wallMs: WallMs): readonly Acceptance[] {
@@ -50,28 +50,7 @@ export function covers(acceptance: Acceptance, found: Finding): boolean {
 
 export function acceptanceOf(found: Finding, state: State, wallMs: WallMs): Acceptance | undefined {
   const all = parseAcceptances(state.documents.get(ACCEPTED_DOCUMENT)?.text, wallMs);
-  const implied = inheritedAcceptances([found], state.featureLevel);
-  return [...all, ...implied].find((one) => covers(one, found));
-}
-
-/**
- * Accepts the deliberate states that are new above `level`, so that an upgrade turns no monitoring
- * red.
- */
-export function inheritedAcceptances(
-  found: readonly Finding[],
-  level: number,
-): readonly Acceptance[] {
-  const terms = { by: "the upgrade", untilMs: null, isInherited: true } as const;
-  return found
-    .filter((one) => entryOf(one).accept === "deliberate")
-    .filter((one) => level < (entryOf(one).sinceLevel ?? HEALTH_LEVEL))
-    .map(({ kind, reason, node, resource }) => ({
-      kind,
-      reason,
-      subject: resource ?? node,
-      ...terms,
-    }));
+  return all.find((one) => covers(one, found));
 }
 
 /** Sets the severity that applies now: `info` if accepted, or within the grace period. */

@@ -22,10 +22,8 @@ export interface Entry {
   readonly delayMs?: number;
   /** How long its severity is only `info`. */
   readonly graceMs?: number;
-  /** Whether it can be accepted. `upgrade finish` accepts the deliberate states that it finds. */
+  /** Whether it can be accepted. A migration accepts the deliberate states that it finds. */
   readonly accept?: "possible" | "deliberate";
-  /** The feature level that first reported this deliberate state. Default: 7. */
-  readonly sinceLevel?: number;
   /** While one of these entries is found, this one is a consequence, and raises no alert. */
   readonly causes?: readonly string[];
   /** `wait healthy` and rolling work wait for its end. */
@@ -323,7 +321,6 @@ export const OF_DC = {
     command: "quorate readiness --lose {example}",
     evidence: "checked",
     accept: "deliberate",
-    sinceLevel: 9,
     legacy: "none",
   },
   "failover-fault": {
@@ -591,6 +588,14 @@ export const OF_CLUSTER = {
     hasOwnEvents: true,
     accept: "possible",
   },
+  "fencing/upgrade": {
+    severity: "critical",
+    about: "a node lost its fencing when the cluster's stored data was migrated",
+    summary: "{node} cannot be fenced since the upgrade: {cause}",
+    remedy: "{advice}",
+    command: "quorate fence list",
+    legacy: "none",
+  },
   "fencing/check": {
     about:
       'a fence device failed its last check. It is still used, and its "off" counts as a fencing even for a running node',
@@ -676,7 +681,6 @@ export const OF_CLUSTER = {
     command: "quorate readiness --lose {example}",
     evidence: "simulated",
     accept: "deliberate",
-    sinceLevel: 8,
     delayMs: 60_000,
     legacy: "none",
   },
@@ -799,7 +803,6 @@ export const OF_CLUSTER = {
     remedy: "To end it: {command}",
     command: "quorate resource manage {resource}",
     accept: "deliberate",
-    sinceLevel: 8,
     delayMs: 60_000,
     graceMs: 14_400_000,
     legacy: "none",
@@ -809,7 +812,6 @@ export const OF_CLUSTER = {
     remedy: "To end it: {command}",
     command: `quorate cib delete --section rsc_defaults --xml-text '<nvpair id="{id}"/>'`,
     accept: "deliberate",
-    sinceLevel: 8,
     delayMs: 60_000,
     graceMs: 14_400_000,
     legacy: "none",
@@ -1081,6 +1083,12 @@ export const OF_VIEW = {
   membership: {
     about: "a node's store or node list does not match the cluster's members",
     summary: "{cause}",
+  },
+  "outdated-release": {
+    severity: "critical",
+    about: "a member's release is too old, or the cluster's stored data cannot be migrated",
+    summary: "{cause}",
+    legacy: "none",
   },
   "cold-start": { summary: "Nothing is started yet: waiting for {peers} (cold start)" },
   "cluster-stop/stopping": {

@@ -2,7 +2,6 @@ export {
   ACCEPTED_DOCUMENT,
   acceptanceOf,
   covers,
-  inheritedAcceptances,
   parseAcceptances,
   parseList,
   weigh,

@@ -24,7 +24,7 @@ export interface ReportInput {
   /** The rules' current findings on this node. */
   readonly found: readonly Finding[];
   readonly recorded: readonly Recorded[];
-  readonly replica: Pick<Replica, "documents" | "featureLevel">;
+  readonly replica: Pick<Replica, "documents">;
   readonly wallMs: WallMs;
 }
 

@@ -26,6 +26,7 @@ import { type Outlook, outlookOf } from "./explain/local-status-view.ts";
 import type { Liveness, Suspect } from "./liveness/liveness.ts";
 import type { FenceDrills } from "./fence-drill/fence-drills.ts";
 import type { TwoNodeStatus } from "./two-node/two-node-status.ts";
+import { outdatedText } from "./migration/level-migration.ts";
 import { OwnResults } from "./local/own-results.ts";
 import { ClusterRecovery } from "./routing/cluster-recovery.ts";
 import { type EngineOptions, EngineParts } from "./routing/engine-parts.ts";
@@ -156,6 +157,14 @@ export class Engine {
    */
   get staleStoreWhy(): string {
     return this.#parts.staleStore.why;
+  }
+
+  /** Says why this node cannot operate, or which members it ignores for their release. Or empty. */
+  get outdatedWhy(): string {
+    const { migration, observations } = this.#parts;
+    if (!migration.isOperating) return migration.obstacle;
+    const outdated = migration.outdatedMembers(observations.tickedAtMs);
+    return outdated.length === 0 ? "" : outdatedText(outdated);
   }
 
   get peersWithStaleStore(): readonly NodeName[] {
@@ -355,6 +364,7 @@ export class Engine {
       devices,
       out,
       isolation,
+      migration,
     } = this.#parts;
     const { nowMs } = time;
     const sinceLastMs = nowMs - observations.tickedAtMs;
@@ -374,7 +384,8 @@ export class Engine {
     for (const alarm of staleStore.announce(time, twoNode.peer, idleMs))
       clientRequests.add(alarm.requestId, alarm, nowMs);
     this.#withoutQuorum.reportOutages(time);
-    this.fenceDrills.tick(time);
+    migration.advance(time);
+    if (migration.isOperating) this.fenceDrills.tick(time);
     staleOff.tick(nowMs);
     consensus.proposeAgain(observations.leads);
     consensus.campaignIfDue(nowMs, () => mayCampaign);

@@ -31,6 +31,7 @@ import { staleStoreText } from "./consensus/stale-store.ts";
 import type { Engine } from "./engine.ts";
 import type { Outlook } from "./explain/local-status-view.ts";
 import { secondsText } from "./liveness/format-seconds.ts";
+import { lostFencingFindings } from "./migration/lost-fencing.ts";
 import { clusterFindings, fenceTargets } from "./problems/cluster-findings.ts";
 import type { DiskStall } from "./problems/disk-stalls.ts";
 import { recordedCopies } from "./resource-state/recorded-copies.ts";
@@ -81,6 +82,8 @@ export function* nodeFindings({ engine, node, machine, stalls }: NodeSnapshot): 
   yield* machineFindings(node, machine);
   yield* busFindings(node, machine);
   yield* keyFindings(engine.report);
+  if (engine.outdatedWhy !== "") yield finding("outdated-release", { cause: engine.outdatedWhy });
+  if (engine.raftStatus.role === "leader") yield* lostFencingFindings(engine.replica);
   if (engine.isDcUndecided) yield finding("scheduler", { node });
   for (const peer of engine.peersWithStaleStore)
     yield finding("old-store", { node: peer, cause: staleStoreText(peer) });

@@ -22,7 +22,6 @@ export { GRAPH_RULES } from "./planning/rules/all-rules.ts";
 export { lastDeviceCheck } from "./device-checks/check-schedule.ts";
 export { fenceTestChanges } from "./device-checks/fence-test-results.ts";
 export { metadataRequest, readingOf } from "./device-checks/metadata-request.ts";
-export { fencingLostByUpgrade } from "./device-checks/upgrade-fencing-check.ts";
 export {
   devicesToTest,
   judgeFenceTest,
@@ -65,7 +64,7 @@ export { maskedEvent } from "./mask-event-secrets.ts";
 export { PolicyLoop, unanswered } from "./policy-loop.ts";
 export type { GatewayAnswer, PolicyLoopOptions, PolicyPorts } from "./policy-loop.ts";
 export { healthOf, nodeFindings } from "./health-snapshot.ts";
-export { clusterFindings, possibleWatchdogFindings } from "./problems/cluster-findings.ts";
+export { clusterFindings } from "./problems/cluster-findings.ts";
 export { diskStalls } from "./problems/disk-stalls.ts";
 export { announcedProblems } from "./problems/store-problems-in-attributes.ts";
 export { type ServiceOutlook, serviceOutlook } from "@quorate/health";

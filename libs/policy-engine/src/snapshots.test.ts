@@ -1,15 +1,16 @@
 /** Tests feature levels, snapshots and membership changes on engines that manage no resources. */
-import { FEATURE_LEVEL } from "@quorate/core";
+import { FEATURE_LEVEL, LOWEST_LEVEL } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { Cluster, NAMES, codec } from "./testbed/small-cluster.ts";
-import { replicaDigest, stateOf } from "@quorate/replica";
+import { replicaDigest, restoreReplica, stateOf } from "@quorate/replica";
 
-/** Returns a cluster in which one follower appears to run version 0.1.0. */
+/** Returns a cluster in which one follower appears to run the previous release. */
 function withOldNode(): Cluster {
-  const clusters = NAMES.map((name) => new Cluster(name));
-  return clusters.find(({ old, leader }) => !old.has(leader))!;
+  const clusters = NAMES.map((name) => new Cluster({ [name]: LOWEST_LEVEL }));
+  return clusters.find(({ supported, leader }) => !supported.has(leader))!;
 }
 
+const FINISH = { kind: "featureLevel", level: FEATURE_LEVEL };
 const levels = (cluster: Cluster): number[] =>
   NAMES.map((name) => cluster.engines.get(name)!.replica.featureLevel);
 const foundings = (cluster: Cluster): (string | null)[] =>
@@ -28,46 +29,66 @@ test("a new cluster starts at its nodes' feature level and compacts its log", ()
   expect(Math.max(...logged(cluster))).toBeLessThan(45);
 });
 
-test("with an older version present, the log is not compacted and the upgrade cannot finish", () => {
+test("the upgrade cannot finish while a node runs the previous release", () => {
   const cluster = withOldNode();
-  const [old] = cluster.old;
-  const others = NAMES.filter((name) => name !== old);
-  cluster.write(cluster.leader, 60);
-  expect([levels(cluster), Math.min(...logged(cluster)) > 60]).toEqual([[1, 1, 1], true]);
-  for (const node of others) {
-    const asked = cluster.ask(node, { kind: "featureLevel", level: 2 });
+  const [old] = cluster.supported.keys();
+  expect(levels(cluster)).toEqual(NAMES.map(() => LOWEST_LEVEL));
+  for (const node of NAMES.filter((name) => name !== old)) {
+    const asked = cluster.ask(node, FINISH);
     cluster.run(4);
     expect(cluster.answers.get(asked)).toBe(
-      `${old}: the installed version does not support feature level 2. Upgrade first`,
+      `${old}: the installed version does not support feature level ${FEATURE_LEVEL}. Upgrade first`,
     );
   }
-  // An unknown entry kind would crash the old version at every replay
-  const { entries } = cluster.disks.get(old!)!;
-  const kinds = entries.flatMap(({ data }) => (data.length > 0 ? [codec.decode(data).kind] : []));
-  expect(kinds.filter((kind) => ["featureLevel", "members"].includes(kind))).toEqual([]);
-  cluster.old.clear();
+  const before = foundings(cluster);
+  cluster.supported.clear();
   cluster.run(4);
-  const asked = cluster.ask("n2", { kind: "featureLevel", level: 2 });
+  const asked = cluster.ask("n2", FINISH);
   cluster.run(4);
-  expect([cluster.answers.get(asked), levels(cluster)]).toEqual(["ok", [2, 2, 2]]);
-  expect(foundings(cluster)).toEqual([null, null, null]); // event ids must not change
+  expect(cluster.answers.get(asked)).toBe("ok");
+  expect(levels(cluster)).toEqual(NAMES.map(() => FEATURE_LEVEL));
+  expect(foundings(cluster)).toEqual(before); // event ids must not change
   expect(cluster.eventLog).toContain(
-    "n1: The cluster is now at feature level 2 (root). Nodes can no longer be downgraded",
+    `n1: The cluster is now at feature level ${FEATURE_LEVEL} (root). Nodes can no longer be downgraded`,
   );
-  for (let rounds = 0; rounds < 3; rounds += 1) cluster.write(cluster.leader, 20);
-  expect(Math.max(...logged(cluster))).toBeLessThan(45);
+});
+
+test("every store knows at once that the entry which raises the level is committed", () => {
+  const cluster = withOldNode();
+  cluster.supported.clear();
+  cluster.run(4);
+  cluster.ask("n2", FINISH);
+  cluster.run(4);
+  for (const { entries, hardState } of cluster.disks.values()) {
+    const { index, data } = entries.at(-1)!;
+    expect([codec.decode(data).kind, hardState.commit]).toEqual(["featureLevel", index]);
+  }
 });
 
 test("the feature level cannot be raised while a node's version is unknown", () => {
-  const cluster = new Cluster("n1", "n2", "n3");
-  cluster.old.clear();
+  const cluster = withOldNode();
+  cluster.supported.clear();
   cluster.away.add("n3");
   // the restarted nodes forget their peers' versions
   for (const node of ["n1", "n2"]) cluster.start(node);
   cluster.run(100);
-  const asked = cluster.ask(cluster.leader, { kind: "featureLevel", level: 2 });
+  const asked = cluster.ask(cluster.leader, FINISH);
   cluster.run(4);
   expect(cluster.answers.get(asked)).toMatch(/^n3: not reached yet/);
+});
+
+test("a snapshot gets a new format only when the upgrade is finished", () => {
+  const cluster = withOldNode();
+  const { replica } = cluster.engines.get("n1")!;
+  expect(stateOf(replica).format).toBe(1);
+  cluster.supported.clear();
+  cluster.run(4);
+  cluster.ask("n2", FINISH);
+  cluster.run(4);
+  const state = stateOf(replica);
+  expect(state.format).toBe(2);
+  const newer = { ...state, featureLevel: FEATURE_LEVEL + 1 };
+  expect(() => restoreReplica(replica, newer)).toThrow("upgrade Quorate");
 });
 
 test("a lagging node gets a snapshot, with the events and answers that it missed", () => {

@@ -5,6 +5,7 @@
 import { parseCib } from "@quorate/cib";
 import type { ExecutorReply, ExecutorRequest, OperationResult } from "@quorate/executor";
 import type { Decision } from "@quorate/scheduler";
+import { FEATURE_LEVEL } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import {
   type Command,
@@ -613,7 +614,8 @@ describe("a manual fence confirmation", () => {
   /** Sends the leader commands as if node `from` had forwarded them. */
   function write(cluster: Cluster, from: string, commands: readonly Command[]): void {
     const clusterId = cluster.engines.get(cluster.leader)!.clusterUuid!;
-    const packet = { clusterId, kind: "propose", from, data: commands.map(utf8.encode) } as const;
+    const head = { clusterId, featureLevel: FEATURE_LEVEL, storeId: from };
+    const packet = { ...head, kind: "propose", from, data: commands.map(utf8.encode) } as const;
     cluster.give(cluster.leader, { kind: "packet", packet });
   }
 
@@ -653,7 +655,7 @@ describe("a manual fence confirmation", () => {
     expect(conditions(cluster, lost)).toEqual(["fencing", "fencing", "fencing"]);
   });
 
-  test("is refused by the leader even if an older version on the target forwards it", () => {
+  test("is refused by the leader even if the target forwards it", () => {
     const { cluster, lost } = withLostNode();
     cluster.hears = (_, name) => name !== lost;
     write(cluster, lost, [confirm("old", lost)]);

@@ -25,6 +25,7 @@ export {
   parseStorageRecords,
   storageRecords,
   storageText,
+  withExistingServers,
   withStorageRecord,
 } from "./storage-records.ts";
 export type { FoundStorage, StorageRecords, StorageVerdict } from "./storage-records.ts";

@@ -28,18 +28,23 @@ export interface FoundStorage {
 /** `known`: the recorded space. `existing`: may adopt a space. `new`: may also create one. */
 export type StorageVerdict = "known" | "existing" | "new";
 
-/** Gives each server's record to all its keys. A server without a record gets `fallback`, if any. */
-export function storageRecords(
-  text: string | undefined,
-  cib: Cib,
-  fallback?: typeof UNIDENTIFIED,
-): StorageRecords {
+/** Returns the records of a document, with both keys of each server that has one. */
+export function storageRecords(text: string | undefined, cib: Cib): StorageRecords {
   const records = new Map(parseStorageRecords(text ?? ""));
   for (const keys of clusterParts(cib).daemons.map(keysOf)) {
-    const [id = fallback] = keys.flatMap((key) => records.get(key) ?? []);
+    const [id] = keys.flatMap((key) => records.get(key) ?? []);
     if (id !== undefined) for (const key of keys) records.set(key, id);
   }
   return records;
+}
+
+/** Adds the servers without a record, which may have run and so must not create a space. */
+export function withExistingServers(records: StorageRecords, cib: Cib): StorageRecords {
+  const keys = clusterParts(cib).daemons.flatMap(keysOf);
+  return new Map([
+    ...records,
+    ...keys.map((key) => [key, records.get(key) ?? UNIDENTIFIED] as const),
+  ]);
 }
 
 export function withStorageRecord(

@@ -1,7 +1,6 @@
 export { INITIAL_CIB_REQUEST, cibRefusal } from "./apply/apply-cib.ts";
-export { SETTLED_REVISION_DOCUMENT, documentsRefusal } from "./apply/apply-documents.ts";
-export { FIRST_LEVEL_REQUEST, KnownLevels } from "./apply/apply-feature-level.ts";
-export { rollingRefusal } from "./apply/apply-rolling.ts";
+export { SETTLED_REVISION_DOCUMENT } from "./apply/apply-documents.ts";
+export { FIRST_LEVEL_REQUEST } from "./apply/apply-feature-level.ts";
 export { asLost, markDisplaced } from "./apply/apply-view.ts";
 export { applyCommand } from "./apply/apply.ts";
 export { hasGapAfter } from "./events/outbox-trim.ts";
@@ -48,7 +47,7 @@ export {
 export type { Grant, Holder } from "./state/holder-ledger.ts";
 export { recordClaim, recordLedgerResult, releaseNode } from "./state/ledger-updates.ts";
 export { isForgottenMonitor } from "./state/cleaned-history.ts";
-export { seedingObjection } from "./state/seed-deletions.ts";
+export { unseededStart } from "./state/seed-deletions.ts";
 export type { Settled } from "./state/command.ts";
 export type { FormerOrder } from "./state/former-orders.ts";
 export { seedLedger } from "./state/seed-ledger.ts";

@@ -38,6 +38,18 @@ function inTurn(site, ...steps) {
   }
 }
 
+test.each([1, 5, 8])("a cluster of level %i migrates, and then fails over", (foundingLevel) => {
+  const site = new ScriptedSite({
+    resources: primitive("app"),
+    constraints: prefer("app", "n1", 50),
+    world: { foundingLevel },
+  });
+  site.need("app", () => site.on("app").includes("n1"));
+  expect(site.dc.engine.replica.featureLevel).toBe(LOWEST_LEVEL);
+  site.world.nodes.get("n1").crash();
+  site.need("the failover", () => site.on("app").some((node) => node !== "n1"));
+});
+
 describe.each([
   ["the previous", LOWEST_LEVEL],
   ["the current", FEATURE_LEVEL],

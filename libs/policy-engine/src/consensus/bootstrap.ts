@@ -6,7 +6,7 @@
  * configuration, and only the listed store ids may vote. A wiped store has a new id, so its node
  * can never vote twice in one term. Source: decision "Consensus".
  */
-import { FEATURE_LEVEL, FIRST_LEVEL, type NodeName } from "@quorate/core";
+import { FEATURE_LEVEL, type NodeName } from "@quorate/core";
 import { joinAdvice } from "./join-advice.ts";
 import type { Hello, StoredIdentity } from "../io/store-identity.ts";
 
@@ -54,11 +54,6 @@ export class Bootstrap {
 
   get clusterUuid(): string | null {
     return this.#identity.clusterUuid;
-  }
-
-  /** The highest feature level that all nodes supported at bootstrap. */
-  get foundingLevel(): number {
-    return this.#identity.foundingLevel ?? FIRST_LEVEL;
   }
 
   hello(): Hello {
@@ -121,7 +116,7 @@ export class Bootstrap {
     const roster: Record<NodeName, string> = {};
     for (const node of this.#voters)
       roster[node] = node === this.#node ? this.#identity.storeId : this.#hellos.get(node)!.storeId;
-    const levels = [...this.#hellos.values()].map((hello) => hello.featureLevel ?? FIRST_LEVEL);
+    const levels = [...this.#hellos.values()].map((hello) => hello.featureLevel ?? 0);
     const foundingLevel = Math.min(FEATURE_LEVEL, ...levels);
     return {
       kind: "initialise",

@@ -1,6 +1,7 @@
 /** Editing the configured node list after bootstrap does not change who votes. */
 import { emptyCib } from "@quorate/cib";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
+import { FEATURE_LEVEL } from "@quorate/core";
 import { expect, test } from "vitest";
 import type { StoredIdentity } from "../io/store-identity.ts";
 import type { Command, ReplicaState } from "@quorate/replica";
@@ -131,10 +132,18 @@ test("a rejected store cannot vote, and the membership service gets the real mem
     roster: { a: "store-a", b: "store-b", c: "another" },
   };
   expect(engine.electorate.roster).toBeNull();
-  engine.step([{ kind: "packet", packet: { clusterId: "t", kind: "hello", hello } }], {
-    nowMs: 1,
-    wallMs: 1,
-  });
+  engine.step(
+    [
+      {
+        kind: "packet",
+        packet: { clusterId: "t", featureLevel: FEATURE_LEVEL, kind: "hello", hello },
+      },
+    ],
+    {
+      nowMs: 1,
+      wallMs: 1,
+    },
+  );
   const eventLog = run(engine, { ms: 500, report: REPORT }).filter(({ kind }) => kind === "roster");
   expect(eventLog).toEqual([{ kind: "roster", names: ["a", "b", "c"], learners: [] }]);
   expect(engine.clusterUuid).toBeNull();

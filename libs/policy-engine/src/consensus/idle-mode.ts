@@ -4,7 +4,7 @@
  * replace Raft's: the leader sends none, and election timers stand still. Raft's safety does not
  * depend on time. Source: docs/adr/0033-idle-mode.md.
  */
-import { IDLE_MODE_LEVEL, type LogIndex, type MonotonicMs } from "@quorate/core";
+import { LOWEST_LEVEL, type LogIndex, type MonotonicMs } from "@quorate/core";
 import { isFailure } from "@quorate/executor";
 import type { Replica } from "@quorate/replica";
 import type { EngineConfig } from "../io/engine-config.ts";
@@ -94,7 +94,7 @@ export class IdleMode {
   get #isSettled(): boolean {
     const { config, replica, store, consensus, observations, hasWork } = this.#options;
     const { raft, leads } = observations;
-    if (replica.featureLevel < IDLE_MODE_LEVEL || !store.isMember) return false;
+    if (replica.featureLevel < LOWEST_LEVEL || !store.isMember) return false;
     if (raft.leader === null || raft.hasStaleStore) return false;
     if (replica.applied !== consensus.lastIndex || (leads && !consensus.isQuiescent)) return false;
     // Fencing judges a node by the exact time of its last heartbeat, which idle mode does not have

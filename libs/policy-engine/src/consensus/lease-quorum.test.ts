@@ -89,9 +89,3 @@ test.each([
     packet.kind === "leaseGrant" ? { ...packet, ...change } : packet;
   expect(bench().isGranted(edit)).toBe(false);
 });
-
-test("sends nothing while an older version may be in the cluster", () => {
-  const { node, engine, isGranted } = bench();
-  engine(node).replica.featureLevel = 4;
-  expect(isGranted(() => expect.unreachable())).toBe(false);
-});

@@ -6,7 +6,7 @@
  * docs/adr/0024-watchdog.md.
  */
 import { WATCHDOG_ATTRIBUTE, noticeOf } from "@quorate/cib";
-import { type BootId, LEASE_QUORUM_LEVEL, type NodeName } from "@quorate/core";
+import { type BootId, type NodeName } from "@quorate/core";
 import type { Command, Replica } from "@quorate/replica";
 import type { CommandCodec } from "../io/engine-io.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
@@ -66,7 +66,7 @@ export class LeaseQuorum {
     const { node } = config;
     const { announcedMs } = watchdogView(replica, { node, bootId });
     this.#round = null;
-    if (replica.featureLevel < LEASE_QUORUM_LEVEL || announcedMs === null) return false;
+    if (announcedMs === null) return false;
     const request = { from: node, id, bootId, announcedMs };
     if (!this.mayGrant(request)) return false;
     const { onGranted } = ports;

@@ -97,6 +97,14 @@ export class LocalStore {
     this.#out.effect({ kind: "persist", ...NOTHING_TO_STORE, ...change, promises });
   }
 
+  /** Persists the commit index now, instead of with the next required write. */
+  persistCommit(change: Change = {}): void {
+    if (this.#unsaved === null && change.identity === undefined) return;
+    this.#saved = this.#unsaved ?? this.#saved;
+    this.#unsaved = null;
+    this.persist({ ...change, hardState: this.#saved });
+  }
+
   get distrusted(): StoredDistrust | null {
     return this.#distrusted;
   }
@@ -174,9 +182,7 @@ export class LocalStore {
     if (roster === null || roster.changedAt <= (identity.changedAt ?? 0)) return;
     const next = this.#identityWith(roster);
     this.bootstrap.initialised(next);
-    this.#saved = this.#unsaved ?? this.#saved;
-    this.#unsaved = null;
-    this.persist({ hardState: this.#saved, identity: next });
+    this.persistCommit({ identity: next });
     this.learn(next);
     const { voters, learners } = this.electorate;
     // Remove replaced members first, so that the leader resets their replication progress
@@ -240,13 +246,9 @@ export class LocalStore {
     this.#out.send(to, { ...this.head(this.#cluster, to), kind: "hello", hello });
   }
 
-  /**
-   * Classifies the sender's store. Version 0.1.0 sends no store id, so such a sender is identified
-   * by its node name alone.
-   */
   senderStoreOf(packet: Packet): SenderStore {
     const known = membersOf(this.identity)?.[senderOf(packet)]?.storeId;
-    const { storeId = known } = packet.kind === "hello" ? packet.hello : packet;
+    const { storeId } = packet.kind === "hello" ? packet.hello : packet;
     if (storeId !== known) return "other";
     const isStale =
       packet.kind === "raft" && "doubt" in packet.message && packet.message.doubt !== undefined;

@@ -61,7 +61,7 @@ export function hasNewStore(
   return membersOf(before)?.[node]?.storeId !== membersOf(after)?.[node]?.storeId;
 }
 
-/** The sender's identity as a packet states it. Version 0.1.0 sends only the node name. */
+/** The sender's identity as a packet states it. */
 export interface Sender {
   readonly node: NodeName;
   readonly storeId?: string;
@@ -80,7 +80,6 @@ export interface Sender {
  */
 export function isFromMember(identity: StoredIdentity, sender: Sender): boolean {
   const member = membersOf(identity)?.[sender.node];
-  if (sender.storeId === undefined || member?.storeId === sender.storeId)
-    return member !== undefined;
+  if (member !== undefined && member.storeId === sender.storeId) return true;
   return !sender.answers && (sender.changedAt ?? 0) > (identity.changedAt ?? 0);
 }

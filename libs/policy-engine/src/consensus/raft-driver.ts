@@ -170,7 +170,7 @@ export class RaftDriver {
 export function cannotLead(report: MembershipReport | null, node: NodeName): boolean {
   const peer = report?.peers.find((one) => one.node === node);
   if (report === null || peer === undefined) return false;
-  const isUnheard = peer.state === "pending" && peer.heardBy?.length === 0;
+  const isUnheard = peer.state === "pending" && peer.heardBy.length === 0;
   return peer.majoritySuspects || (isUnheard && report.connectedQuorum);
 }
 

@@ -9,13 +9,7 @@
  * ahead because event ids are built from log indexes. Source: docs/adr/0023.
  */
 import { WATCHDOG_ATTRIBUTE, type XmlElement } from "@quorate/cib";
-import {
-  type BootId,
-  type LogIndex,
-  type NodeName,
-  SNAPSHOTS_LEVEL,
-  type WallMs,
-} from "@quorate/core";
+import { type BootId, type LogIndex, type NodeName, type WallMs } from "@quorate/core";
 import {
   type NodeRecord,
   type Replica,
@@ -81,8 +75,6 @@ export function recoverState(
   replica.roster = roster;
   replica.view = { id: index, dc: null, members: view, atMs };
   replica.unreached.clear();
-  // The new log begins with a snapshot, which older versions cannot read
-  replica.featureLevel = Math.max(replica.featureLevel, SNAPSHOTS_LEVEL);
   replica.outbox.push({ index, ordinal: 0, ...recoveryEvent(others, recovery) });
   const former = [...(identity.former ?? []), identity.clusterUuid ?? ""].slice(
     -PREVIOUS_CLUSTERS_MAX,

@@ -109,7 +109,7 @@ function hasStore(name: NodeName, { report, recentSenders, storeless }: Recovery
   return recentSenders.includes(name) || (peer !== undefined && isReachable(peer));
 }
 
-function isReachable({ state, heardBy = [] }: PeerReport): boolean {
+function isReachable({ state, heardBy }: PeerReport): boolean {
   return state === "alive" || state === "leaving" || heardBy.length > 0;
 }
 

@@ -6,7 +6,7 @@ import {
   type ClusterEvent,
   type LogIndex,
   type NodeName,
-  SNAPSHOTS_LEVEL,
+  LOWEST_LEVEL,
   type Time,
   assert,
 } from "@quorate/core";
@@ -94,11 +94,11 @@ export class ReplicaMaintenance {
     );
   }
 
-  /** Takes a snapshot if one is due and the cluster's feature level allows log compaction. */
+  /** Takes a snapshot if one is due. An unmigrated store stays readable for its own release. */
   snapshotIfDue(): void {
     const { replica, consensus, out } = this.#options;
     const { applied, featureLevel } = replica;
-    if (featureLevel < SNAPSHOTS_LEVEL || !this.#snapshots.isDue(applied)) return;
+    if (featureLevel < LOWEST_LEVEL || !this.#snapshots.isDue(applied)) return;
     const term = consensus.termAt(applied);
     assert(term !== null, `entry ${applied} was applied but is not in the log`);
     this.#snapshots.begin();
@@ -133,7 +133,7 @@ export class ReplicaMaintenance {
   compare(): void {
     const { replica } = this.#options;
     const { applied: index, featureLevel } = replica;
-    if (featureLevel < SNAPSHOTS_LEVEL || !this.#comparison.isDue(index)) return;
+    if (featureLevel < LOWEST_LEVEL || !this.#comparison.isDue(index)) return;
     const pieces = stateText(comparableState(captureState(replica)));
     this.#encoder.begin("compare", pieces, ({ checksum: digest }) => {
       this.#comparison.made({ index, digest });

@@ -84,23 +84,6 @@ test("an ordinary restart never marks a store as stale", () => {
   expect([cluster.markedStale, eventLog(cluster)]).toEqual([[], []]);
 });
 
-test("a stale store sends no replies to an old version that would count them", () => {
-  const cluster = new Cluster();
-  const { leader } = cluster;
-  const [old = ""] = cluster.followers;
-  const backup = cluster.disks.get(old)!;
-  cluster.write(leader, 10);
-  cluster.old.add(leader);
-  cluster.disks.set(old, { ...backup, isCopy: true });
-  cluster.start(old);
-  cluster.run(100);
-  expect(cluster.leader).toBe(leader);
-  expect(cluster.engines.get(old)!.staleStoreWhy).not.toBe("");
-  cluster.old.clear();
-  cluster.run(20);
-  expect(cluster.engines.get(old)!.staleStoreWhy).toBe("");
-});
-
 test("a store from when the cluster had one node does not lead if other nodes are known", () => {
   const single = { members: ["a"], listed: ["a"], hasListened: true };
   const beat = { node: "b", state: "alive" };

@@ -15,6 +15,7 @@ interface Succession {
   readonly term: number;
   readonly unreached: ReadonlySet<NodeName>;
   readonly stores: { hasSentSince(node: NodeName, sinceMs: MonotonicMs): boolean };
+  readonly mayLead: (node: NodeName) => boolean;
 }
 
 export class Witness {
@@ -39,13 +40,12 @@ export class Witness {
    */
   successor(
     report: MembershipReport | null,
-    { term, unreached, stores }: Succession,
+    { term, unreached, stores, mayLead }: Succession,
     nowMs: MonotonicMs,
   ): NodeName | null {
-    if (!this.isWitness || report === null || nowMs - this.#asked.atMs < TRANSFER_TIMEOUT_MS)
-      return null;
+    if (report === null || nowMs - this.#asked.atMs < TRANSFER_TIMEOUT_MS) return null;
     const able = report.peers.filter(
-      ({ node, state, mutual }) => state === "alive" && mutual && !this.#witnesses.includes(node),
+      ({ node, state, mutual }) => state === "alive" && mutual && !this.has(node) && mayLead(node),
     );
     const isFirst = term !== this.#asked.term;
     const sinceMs = isFirst ? nowMs : this.#asked.sinceMs;

@@ -87,6 +87,7 @@ export class Dc {
   readonly #config: DcConfig;
   readonly #replica: Replica;
   readonly #stores: PeerStores;
+  readonly #isOutdated: (node: NodeName) => boolean | null;
   readonly #liveness: Liveness;
   readonly #rejoining: RejoiningVoters;
   readonly #transitions: TransitionController;
@@ -106,12 +107,14 @@ export class Dc {
     config: DcConfig;
     replica: Replica;
     stores: PeerStores;
+    isOutdated: (node: NodeName) => boolean | null;
     liveness: Liveness;
     distrusted: LocalDistrust;
   }) {
     this.#config = options.config;
     this.#replica = options.replica;
     this.#stores = options.stores;
+    this.#isOutdated = options.isOutdated;
     this.#liveness = options.liveness;
     this.#cibBefore = options.replica.cib;
     const { node, session, nodeActionLimit } = options.config;
@@ -483,6 +486,7 @@ export class Dc {
       replica: this.#replica,
       report,
       liveness,
+      isOutdated: this.#isOutdated,
       storeOf: (node) => this.#stores.of(node, time.nowMs),
       isUndecided: (node) => leading.crashLoops.isUndecided(node),
       ownView: executors.authority !== null,

@@ -14,7 +14,7 @@ import { planQuery } from "../fence-state/fence-planning.ts";
 import { fakeTaskContext } from "../testbed/fake-task-context.ts";
 import { raceDelayMs, raceRole } from "../two-node/fence-race.ts";
 import { judgeFenceTest, planFenceTest, withoutUncovered } from "./fence-test.ts";
-import { fencingLostByUpgrade } from "./upgrade-fencing-check.ts";
+import { FENCING_LEVEL_DOCUMENT, lostFencingFindings } from "../migration/lost-fencing.ts";
 
 function device(id, agent, parameters = "pcmk_host_list=a,b,c") {
   const pairs = parameters
@@ -29,14 +29,14 @@ const ban = (id, node) =>
   `<rsc_location id="${id}-${node}" rsc="${id}" node="${node}" score="-INFINITY"/>`;
 const declared = (actions) => ({ actions: actions.split(" "), isOnAutomatic: false });
 
-function cluster({ resources, constraints = "", level = FEATURE_LEVEL, nodes = ["a", "b", "c"] }) {
+function cluster({ resources, constraints = "", nodes = ["a", "b", "c"] }) {
   const mode = `<cluster_property_set id="o">
     <nvpair id="o1" name="two-node" value="${nodes.length === 2}"/></cluster_property_set>`;
   const parsed = parseCib(`<cib admin_epoch="0" epoch="0" num_updates="0"><configuration>
     <crm_config>${mode}</crm_config><nodes/><resources>${resources}</resources>
     <constraints>${constraints}</constraints></configuration><status/></cib>`);
   const replica = createReplica(nodes, parsed.value.cib);
-  replica.featureLevel = level;
+  replica.featureLevel = FEATURE_LEVEL;
   const members = nodes.map((node) => ({ node, bootId: `${node}1` }));
   applyCommand(replica, 1, { kind: "view", atMs: 1, dc: "a", members, gone: [] });
   return replica;
@@ -105,12 +105,15 @@ test.each([
     name: "a device that only its target may run",
     constraints: ban("d", "a") + ban("d", "b"),
     actions: "reboot status",
-    want: [/^no fence device can fence c: a score of -INFINITY/],
+    want: [/^critical c .*: no fence device can fence c: a score of -INFINITY/],
   },
-])("nodes that would lose their fencing at level 6: $name", ({ actions, want, ...given }) => {
+])("nodes that have lost their fencing in a migration: $name", ({ actions, want, ...given }) => {
   const resources = device("d", "fence_own") + (given.more ?? "");
-  const replica = cluster({ ...given, resources, level: 5 });
-  const losses = fencingLostByUpgrade(replica, new Map([["fence_own", declared(actions)]]));
+  const replica = cluster({ ...given, resources });
+  readerOf(replica)({ outcome: "succeeded", declared: declared(actions) });
+  expect(lostFencingFindings(replica)).toEqual([]);
+  replica.documents.set(FENCING_LEVEL_DOCUMENT, { version: 1, text: "5" });
+  const losses = lostFencingFindings(replica).map(({ severity, text }) => `${severity} ${text}`);
   expect(losses).toEqual(want.map((text) => expect.stringMatching(text)));
 });
 

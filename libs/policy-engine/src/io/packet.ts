@@ -4,7 +4,7 @@ import type { Message } from "@quorate/raft";
 import type { Hello, StoreCount } from "./store-identity.ts";
 
 /**
- * The header of every packet. Version 0.1.0 sends none of the optional fields.
+ * The header of every packet. A packet without `featureLevel` is dropped (migration/peer-levels.ts).
  * - `clusterId`: the cluster's UUID, or its name in a hello. Other clusters' packets are dropped.
  * - `featureLevel`: the highest feature level that the sender supports.
  * - `storeId`: the id of the sender's store.

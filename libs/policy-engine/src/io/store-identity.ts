@@ -16,7 +16,7 @@ export interface Hello {
   readonly clusterUuid: string | null;
   /** The store id of every voter. Null before bootstrap. */
   readonly roster: Readonly<Record<NodeName, string>> | null;
-  /** The highest feature level that the sender supports. Version 0.1.0 omits it. */
+  /** The highest feature level that the sender supports. */
   readonly featureLevel?: number;
   /** The highest feature level that all nodes supported at bootstrap. Absent if unknown. */
   readonly foundingLevel?: number;

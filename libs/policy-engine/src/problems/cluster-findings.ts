@@ -23,7 +23,6 @@ import {
   twoNodeGapFinding,
   twoNodeGaps,
   unfencedWithoutPower,
-  watchdogFindings,
 } from "@quorate/health";
 import { type Replica, miswiringOfRun, runTitle } from "@quorate/replica";
 import { leaseBounds } from "@quorate/watchdog";
@@ -57,14 +56,6 @@ export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Find
   ];
   const ofLost = lostResourceFindings(cib, replica.notes.lostCopies);
   return [...known.get(cib)!.found, ...ofTargets, ...ofCopies, ...ofLost, ...haltFindings(replica)];
-}
-
-/** Returns the findings that the DC's next evaluation of the readiness may add about watchdogs. */
-export function possibleWatchdogFindings(replica: Replica): readonly Finding[] {
-  const witnesses = witnessesIn(replica);
-  const nodes = [...replica.nodes.keys()].filter((node) => !witnesses.includes(node));
-  const cluster = { cib: replica.cib, nodes, online: [], isPair: replica.nodes.size === 2 };
-  return watchdogFindings(cluster, nodes);
 }
 
 export function fenceTargets(replica: Replica): readonly FenceTarget[] {

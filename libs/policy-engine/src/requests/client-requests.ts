@@ -19,17 +19,13 @@ import type { LocalStore } from "../consensus/local-store.ts";
 import { type PeerStores, mayStillRun } from "../consensus/peer-store-id-tracker.ts";
 import type { Packet } from "../io/packet.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
-import {
-  type Command,
-  type CommandOutcome,
-  type KnownLevels,
-  type Replica,
-  cleanupRefusal,
-  seedingObjection,
-} from "@quorate/replica";
+import { type Command, type CommandOutcome, type Replica, cleanupRefusal } from "@quorate/replica";
 import type { StepOutput } from "../io/step-output.ts";
 import type { Liveness } from "../liveness/liveness.ts";
 import { type RecentContacts, refusedConfirmation } from "../liveness/fence-confirmation-guard.ts";
+import type { LevelMigration } from "../migration/level-migration.ts";
+import type { PeerLevels } from "../migration/peer-levels.ts";
+import { LEAVE_REQUEST, SYSTEM_SHUTDOWN } from "../node-state/leave-request.ts";
 import { PendingReads } from "./pending-reads.ts";
 import { withLeavingBoot, withRunningBoots, withoutForeignBoot } from "./cluster-stop-request.ts";
 import { refusalOf } from "./rejection-entry.ts";
@@ -43,7 +39,8 @@ export interface ClientRequestsOptions {
   readonly store: LocalStore;
   readonly consensus: RaftDriver;
   readonly observations: Readonly<LocalObservations>;
-  readonly levels: KnownLevels;
+  readonly levels: PeerLevels;
+  readonly migration: Pick<LevelMigration, "isOperating" | "obstacle">;
   readonly contacts: RecentContacts;
   readonly stores: Pick<PeerStores, "of">;
   readonly liveness: Pick<Liveness, "of" | "setEvidence">;
@@ -116,8 +113,11 @@ export class ClientRequests {
     this.#requests.add(requestId, command, nowMs);
   }
 
+  /** Until the cluster is migrated, requests wait. An older DC can only let this node leave. */
   forwardDue(time: Time): void {
-    this.forward(this.#requests.due(time.nowMs, this.#options.observations.raft.leader), time);
+    const { observations, migration } = this.#options;
+    const maySend = (command: Command): boolean => migration.isOperating || isLeaving(command);
+    this.forward(this.#requests.due(time.nowMs, observations.raft.leader, maySend), time);
   }
 
   /** Fails the writes and reads that have timed out. */
@@ -229,11 +229,15 @@ export class ClientRequests {
    * command.
    */
   #checked(command: Command, askedOn: NodeName, time: Time): Command | null {
-    const { config, store, levels, replica } = this.#options;
+    const { config, store, levels, replica, migration } = this.#options;
+    if (!migration.isOperating) return null;
     if (command.kind === "members") return this.#decideMembers(command, time);
     if (command.kind === "featureLevel") {
-      const others = store.electorate.voters.filter((name) => name !== config.node);
-      const refused = levels.objection(command.level, others) ?? seedingObjection(replica);
+      if (command.level <= replica.featureLevel) return command;
+      // A learner applies the log too, and would stop at this entry
+      const { voters, learners } = store.electorate;
+      const others = [...voters, ...learners].filter((name) => name !== config.node);
+      const refused = levels.objection(command.level, others);
       return refused === null ? command : refusalOf(command, refused);
     }
     if (command.kind === "document")
@@ -307,6 +311,8 @@ export class ClientRequests {
   }
 
   #whyNot(command: Command, time: Time): string | null {
+    const { obstacle } = this.#options.migration;
+    if (obstacle !== "" && !isLeaving(command)) return obstacle;
     return (
       this.#dangerOf(command, this.#options.config.node, time) ?? this.#unknownToLeader(command)
     );
@@ -332,6 +338,11 @@ export class ClientRequests {
     if (role === "leader" || leader === null) return null;
     return command.kind === "featureLevel" ? levels.objection(command.level, [leader]) : null;
   }
+}
+
+function isLeaving(command: Command): boolean {
+  if (command.kind !== "attribute" || (command.value ?? "0") === "0") return false;
+  return command.name === LEAVE_REQUEST || command.name === SYSTEM_SHUTDOWN;
 }
 
 function tooLarge({ kind }: RequestCommand, bytes: number): CommandOutcome["error"] {

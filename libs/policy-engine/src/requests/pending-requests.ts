@@ -36,10 +36,15 @@ export class PendingRequests {
    * Returns the commands to send to the leader now: commands that are new, are due for a resend, or
    * were sent to a previous leader.
    */
-  due(nowMs: MonotonicMs, leader: NodeName | null): readonly Command[] {
+  due(
+    nowMs: MonotonicMs,
+    leader: NodeName | null,
+    maySend: (command: Command) => boolean = () => true,
+  ): readonly Command[] {
     if (leader === null) return [];
     const due = [...this.#waiting.values()].filter(
-      ({ sentAtMs, sentTo }) => sentTo !== leader || nowMs - sentAtMs >= RESEND_MS,
+      ({ command, sentAtMs, sentTo }) =>
+        maySend(command) && (sentTo !== leader || nowMs - sentAtMs >= RESEND_MS),
     );
     for (const waiting of due) {
       waiting.sentAtMs = nowMs;

@@ -3,7 +3,7 @@
  * log entry that crashes other nodes.
  */
 import { emptyCib } from "@quorate/cib";
-import { QuorateError } from "@quorate/core";
+import { FEATURE_LEVEL, QuorateError } from "@quorate/core";
 import { expect, test } from "vitest";
 import type { Command, ReplicaState } from "@quorate/replica";
 import { Engine } from "../engine.ts";
@@ -85,6 +85,7 @@ function engine(): Engine {
 
 test("large queued changes are forwarded in separate bus messages", () => {
   const follower = engine();
+  follower.replica.featureLevel = FEATURE_LEVEL;
   const large = (requestId: string): RequestCommand => ({
     ...CLEANUP,
     requestId,
@@ -110,7 +111,18 @@ test("large queued changes are forwarded in separate bus messages", () => {
     round: 1,
   } as const;
   follower.step(
-    [{ kind: "packet", packet: { clusterId: "u", kind: "raft", message: heartbeat } }],
+    [
+      {
+        kind: "packet",
+        packet: {
+          clusterId: "u",
+          featureLevel: FEATURE_LEVEL,
+          storeId: "y",
+          kind: "raft",
+          message: heartbeat,
+        },
+      },
+    ],
     TIME,
   );
   const sent = follower

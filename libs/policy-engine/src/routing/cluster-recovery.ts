@@ -5,6 +5,7 @@ import type { EngineInput } from "../io/engine-io.ts";
 import { LEAP, recoverState } from "../consensus/recovered-state.ts";
 import { type RecoveryPlan, planRecovery } from "../consensus/recovery.ts";
 import { applyCommand } from "@quorate/replica";
+import { migrateInPlace } from "../migration/migration-steps.ts";
 import { LogEnd } from "../two-node/log-end.ts";
 import type { EngineParts } from "./engine-parts.ts";
 
@@ -69,6 +70,11 @@ export class ClusterRecovery {
     for (let entry = next(); entry !== null; entry = next()) {
       replica.applied = entry.index;
       if (entry.data.length > 0) applyCommand(replica, entry.index, codec.decode(entry.data));
+    }
+    const failure = migrateInPlace(replica, wallMs);
+    if (failure !== null) {
+      out.refuse(requestId, { code: "QUORATE_UNSAFE", message: failure });
+      return this.#end(); // the replica has uncommitted entries now
     }
     const about = { node, clusterUuid, by, atMs: wallMs };
     const identity = recoverState(replica, store.identity, about);

@@ -17,9 +17,11 @@ import { Witness } from "../consensus/witness.ts";
 import { LeaseQuorum } from "../consensus/lease-quorum.ts";
 import { ClientRequests } from "../requests/client-requests.ts";
 import { LocalObservations } from "../io/local-observations.ts";
-import { KnownLevels, type Replica, createReplica, restoreReplica } from "@quorate/replica";
+import { type Replica, createReplica, restoreReplica } from "@quorate/replica";
 import { ReplicaMaintenance } from "../consensus/replica-maintenance.ts";
 import { StepOutput } from "../io/step-output.ts";
+import { LevelMigration } from "../migration/level-migration.ts";
+import { PeerLevels } from "../migration/peer-levels.ts";
 import { IsolationReaction } from "../local/isolation-reaction.ts";
 import { NoQuorumController } from "../local/no-quorum-controller.ts";
 import { QuorumOutages } from "../local/quorum-outages.ts";
@@ -67,7 +69,8 @@ export class EngineParts {
   readonly outages: QuorumOutages;
   readonly twoNode: TwoNodeMode;
   readonly members: MemberChanges = new MemberChanges();
-  readonly levels: KnownLevels = new KnownLevels();
+  readonly levels: PeerLevels = new PeerLevels();
+  readonly migration: LevelMigration;
   readonly contacts: RecentContacts = new RecentContacts();
   /** Recent packets from nodes that belong to another cluster. */
   readonly foreignContacts: RecentContacts = new RecentContacts();
@@ -111,6 +114,8 @@ export class EngineParts {
     });
     const shared = { config, codec, replica, store, consensus, observations, out };
     this.maintenance = new ReplicaMaintenance(shared);
+    const { levels, contacts } = this;
+    this.migration = new LevelMigration({ ...shared, levels, contacts });
     this.promotion = new UnfinishedPromotion(shared);
     const nextSchedulerToken = (): number => this.noQuorumToken--;
     const twoNode = new TwoNodeMode({ ...shared, liveness, stores, nextSchedulerToken });
@@ -120,8 +125,9 @@ export class EngineParts {
     this.clientRequests = new ClientRequests({
       ...shared,
       twoNode,
-      levels: this.levels,
-      contacts: this.contacts,
+      levels,
+      migration: this.migration,
+      contacts,
       stores,
       liveness,
       members: this.members,
@@ -133,6 +139,7 @@ export class EngineParts {
       replica,
       stores,
       liveness,
+      isOutdated: (node) => levels.isOutdated(node),
       distrusted: (target) => twoNode.distrusted(target),
     });
     this.fenceDrills = new FenceDrills({

@@ -1,7 +1,7 @@
 /** The Raft leader's duties besides being the DC: promoting learners, and handing over. */
 import { serializeCib } from "@quorate/cib";
-import { type NodeName, type Time, WITNESS_TURN_LEVEL } from "@quorate/core";
-import { FIRST_LEVEL_REQUEST, INITIAL_CIB_REQUEST } from "@quorate/replica";
+import { FEATURE_LEVEL, type NodeName, type Time } from "@quorate/core";
+import { INITIAL_CIB_REQUEST } from "@quorate/replica";
 import type { EngineParts } from "./engine-parts.ts";
 
 export class LeaderDuties {
@@ -16,7 +16,7 @@ export class LeaderDuties {
     const { maintenance, clientRequests } = this.#parts;
     const alarm = maintenance.repairDivergence(time);
     if (alarm !== null) clientRequests.forward([alarm], time);
-    this.#handOverAsWitness(time);
+    this.#handOver(time);
     this.#promoteLearners(time);
   }
 
@@ -32,7 +32,6 @@ export class LeaderDuties {
   becomeDc(term: number, time: Time): void {
     const { dc, replica, config, clientRequests } = this.#parts;
     dc.lead(term, time);
-    this.#beginWithLevel(time);
     if (replica.lastChange.atMs > 0) return;
     const { node, initialCib } = config;
     const xml = initialCib ?? serializeCib(replica.cib);
@@ -52,15 +51,20 @@ export class LeaderDuties {
     consensus.transferLeadership(others.filter((name) => !witness.has(name)));
   }
 
-  #handOverAsWitness({ nowMs }: Time): void {
-    const { witness, observations, consensus, replica, stores, out } = this.#parts;
+  /** A witness is no DC. Nor is a node that cannot raise the level, but an older release can be. */
+  #handOver({ nowMs }: Time): void {
+    const { witness, migration, levels, observations, consensus, replica, stores, out } =
+      this.#parts;
     const { term } = observations.raft;
+    const isBlocked = migration.obstacle !== "";
     // Until then, the replica may lack the previous DC's reason to hand over
-    if (!witness.isWitness || consensus.termAt(replica.applied) !== term) return;
-    // Two DCs of an earlier release would pass the turn back and forth for ever
-    const unreached =
-      replica.featureLevel >= WITNESS_TURN_LEVEL ? replica.unreached : new Set<NodeName>();
-    const to = witness.successor(observations.report, { term, unreached, stores }, nowMs);
+    if (!(witness.isWitness || isBlocked) || consensus.termAt(replica.applied) !== term) return;
+    const mayLead = (node: NodeName): boolean =>
+      !levels.isIgnored(node, replica.featureLevel) &&
+      (migration.isOperating || (isBlocked && (levels.of(node) ?? Infinity) < FEATURE_LEVEL));
+    // Two DCs of an older release would pass the turn back and forth for ever
+    const unreached = migration.isOperating ? replica.unreached : new Set<NodeName>();
+    const to = witness.successor(observations.report, { term, unreached, stores, mayLead }, nowMs);
     if (to !== null) out.raft({ kind: "transfer", to });
   }
 
@@ -78,16 +82,5 @@ export class LeaderDuties {
     const requestId = `promote-${node}-${replica.applied}`;
     const what = { kind: "members", change: "promote", node, by: "the cluster" } as const;
     clientRequests.forward([{ ...what, atMs: time.wallMs, requestId }], time);
-  }
-
-  /** Raises a new cluster to the highest feature level that all its nodes support. */
-  #beginWithLevel({ wallMs }: Time): void {
-    const { store, replica, codec, out } = this.#parts;
-    const level = store.bootstrap.foundingLevel;
-    if (level <= replica.featureLevel) return;
-    const requestId = FIRST_LEVEL_REQUEST;
-    const what = { kind: "featureLevel", level, by: "a new cluster" } as const;
-    const data = [codec.encode({ ...what, atMs: wallMs, requestId })];
-    out.raft({ kind: "propose", data });
   }
 }

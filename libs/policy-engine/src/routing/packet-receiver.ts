@@ -36,6 +36,7 @@ export class PacketReceiver {
     const { nowMs } = time;
     contacts.note(sender, nowMs);
     levels.note(sender, packet.featureLevel);
+    if (levels.isIgnored(sender, this.#parts.replica.featureLevel)) return;
     store.checkRememberedCount(packet.remembered);
     const senderStore = store.senderStoreOf(packet);
     if (senderStore !== "known") stores.note(sender, senderStore, nowMs);

@@ -1,11 +1,5 @@
 /** Performs Raft's output: stores entries, sends messages, and applies what is committed. */
-import {
-  EXPECTED_PAUSE_ATTRIBUTE,
-  type LogIndex,
-  STALE_STORE_LEVEL,
-  type Time,
-  assert,
-} from "@quorate/core";
+import { EXPECTED_PAUSE_ATTRIBUTE, type LogIndex, type Time, assert } from "@quorate/core";
 import type { Entry, Message, RaftStatus, Ready, Snapshot } from "@quorate/raft";
 import { applyCommand } from "@quorate/replica";
 import type { EngineParts } from "./engine-parts.ts";
@@ -42,6 +36,7 @@ export class RaftOutput {
     if (install !== null) this.#install(install, time);
     for (const entry of committed) this.#apply(entry, time);
     twoNode.onApplied();
+    this.#parts.migration.advance(time);
     if (status?.role === "preCandidate") promotion.onCampaign();
     if (ready.rival !== undefined) twoNode.onRival(ready.rival, time.nowMs);
     clientRequests.answerReads(ready);
@@ -49,14 +44,8 @@ export class RaftOutput {
     else maintenance.snapshotIfDue();
   }
 
-  /**
-   * Sends a Raft message. If the message is marked as coming from a stale store, it is not sent to
-   * old versions, which would ignore the mark and count the message as a valid reply.
-   */
   #send(message: Message): void {
-    const { levels, store, out } = this.#parts;
-    const isStale = "doubt" in message && message.doubt !== undefined;
-    if (isStale && (levels.of(message.to) ?? STALE_STORE_LEVEL) < STALE_STORE_LEVEL) return;
+    const { store, out } = this.#parts;
     const head = store.head(store.clusterUuid!, message.to);
     out.send(message.to, { ...head, kind: "raft", message });
   }
@@ -93,14 +82,15 @@ export class RaftOutput {
   }
 
   #apply(entry: Entry, time: Time): void {
-    const { replica, maintenance, observations, dc, witness } = this.#parts;
+    const { replica, maintenance, observations, dc, witness, migration } = this.#parts;
     const { index, data, term } = entry;
     assert(index === replica.applied + 1, `entry ${index} follows ${replica.applied}`);
     if (data.length === 0) replica.applied = index;
     else this.#applyCommand(entry, time);
     maintenance.compare();
     const isOwnTerm = observations.leads && term === observations.raft.term;
-    if (isOwnTerm && !dc.leading && !witness.isWitness) this.#leader.becomeDc(term, time);
+    if (isOwnTerm && !dc.leading && !witness.isWitness && migration.isOperating)
+      this.#leader.becomeDc(term, time);
   }
 
   #applyCommand({ index, data }: Entry, time: Time): void {
@@ -113,6 +103,8 @@ export class RaftOutput {
       members.settled();
       store.applyMemberList(replica.roster);
     }
+    // An older release refuses the store only if it knows that this entry is committed
+    if (command.kind === "featureLevel") store.persistCommit();
     if (command.kind === "attribute" && command.name === EXPECTED_PAUSE_ATTRIBUTE)
       liveness.expectedPauses.refresh(time.nowMs);
     if (command.kind === "joined" && !dc.leading) liveness.withdrawRequests(command.node);

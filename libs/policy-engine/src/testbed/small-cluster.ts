@@ -19,8 +19,8 @@ export class Cluster {
   nowMs = 0;
   readonly engines: Map<string, Engine> = new Map();
   readonly disks: Map<string, EngineStored> = new Map();
-  /** Nodes whose packets look like those of version 0.1.0. */
-  readonly old: Set<string> = new Set();
+  /** The highest feature level that a node claims to support, if it poses as an older release. */
+  readonly supported: Map<string, number>;
   readonly away: Set<string> = new Set();
   readonly answers: Map<string, string> = new Map();
   /** Each published event, as `node: message`. */
@@ -38,8 +38,8 @@ export class Cluster {
   #stores = 0;
   #asked = 0;
 
-  constructor(...old: string[]) {
-    for (const node of old) this.old.add(node);
+  constructor(supported: Readonly<Record<string, number>> = {}) {
+    this.supported = new Map(Object.entries(supported));
     for (const node of NAMES) this.startEmpty(node);
     this.run(60);
   }
@@ -163,7 +163,7 @@ export class Cluster {
     }
     if (effect.kind === "send" && !this.away.has(node) && !this.away.has(effect.to)) {
       if (this.isDropped()) return;
-      const packet = this.#as(node, effect.packet);
+      const packet = supportingLevel(effect.packet, this.supported.get(node));
       const isSlow = packet.kind === "raft" && packet.message.kind === "snapshot";
       const way = isSlow ? this.#slow : this.#queue;
       way.push(() => this.give(effect.to, { kind: "packet", packet }));
@@ -180,12 +180,11 @@ export class Cluster {
       this.eventLog.push(...effect.events.map(({ message }) => `${node}: ${message}`));
     }
   }
+}
 
-  #as(node: string, packet: Packet): Packet {
-    if (!this.old.has(node)) return packet;
-    const { featureLevel: _unknown, storeId: _store, promises: _count, ...old } = packet;
-    if (old.kind !== "hello") return old;
-    const { featureLevel: _too, ...hello } = old.hello;
-    return { ...old, hello };
-  }
+/** Makes a packet look like that of a release with this feature level. */
+export function supportingLevel(packet: Packet, featureLevel: number | undefined): Packet {
+  if (featureLevel === undefined) return packet;
+  if (packet.kind !== "hello") return { ...packet, featureLevel };
+  return { ...packet, featureLevel, hello: { ...packet.hello, featureLevel } };
 }

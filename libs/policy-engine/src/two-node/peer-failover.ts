@@ -2,7 +2,15 @@
  * Lets one of two voters continue alone: waits for the unresponsive peer, fences it, and becomes
  * the sole voter. Source: docs/adr/0029-two-nodes.md, rules 1 to 5.
  */
-import type { Authority, BootId, LogIndex, MonotonicMs, NodeName, Time } from "@quorate/core";
+import {
+  type Authority,
+  type BootId,
+  LOWEST_LEVEL,
+  type LogIndex,
+  type MonotonicMs,
+  type NodeName,
+  type Time,
+} from "@quorate/core";
 import type { FenceLevel, FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { LogPosition } from "@quorate/raft";
@@ -120,7 +128,7 @@ export class PeerFailover {
   isEligible(): boolean {
     const { observations, replica } = this.#context;
     const { report, raft } = observations;
-    if (report === null || raft.hasStaleStore) return false;
+    if (report === null || raft.hasStaleStore || replica.featureLevel < LOWEST_LEVEL) return false;
     return isCaughtUpMember(replica, report) && isCaughtUpMember(this.#logEnd.state, report);
   }
 

@@ -68,24 +68,9 @@ export function applyCleanup(replica: Replica, command: Cleanup): Applied {
   return { events: [draft("resource.cleaned-up", "info", atMs, message, about)], error: null };
 }
 
-/**
- * Returns why the leader must refuse a cleanup, or null. Below `UNVERIFIED_LEVEL`, it would erase
- * the only record of a resource that still runs on a stopped node.
- */
+/** Returns why the leader must refuse a cleanup, or null. */
 export function cleanupRefusal(replica: Replica, command: Cleanup): string | null {
-  if (command.confirmsStop === true) return confirmationRefusal(replica, command);
-  if (replica.featureLevel >= UNVERIFIED_LEVEL || !keepsState(replica, command)) return null;
-  for (const [node, { condition }] of replica.nodes) {
-    if (condition !== "left" || (command.node ?? node) !== node) continue;
-    const active = coveredOn(replica, node, command).find(mayBeActive);
-    if (active !== undefined)
-      return (
-        `${idOf(active)} still runs on the stopped node ${node}, and until ` +
-        "`quorate upgrade finish` a cleanup would forget that. " +
-        `Clean up the other nodes with --node, or start ${node} first`
-      );
-  }
-  return null;
+  return command.confirmsStop === true ? confirmationRefusal(replica, command) : null;
 }
 
 function confirmationRefusal(replica: Replica, command: Cleanup): string | null {

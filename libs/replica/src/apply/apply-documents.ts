@@ -8,7 +8,6 @@ import { CLUSTER_STOP_DOCUMENT, isClusterStopRequested, withClusterStop } from "
 import {
   CHANGE_DETAILS_LEVEL,
   CLUSTER_STOP_LEVEL,
-  DOCUMENTS_LEVEL,
   type LogIndex,
   POWER_ON_LEVEL,
   SETTLED_REVISION_LEVEL,
@@ -25,14 +24,6 @@ export const SETTLED_REVISION_DOCUMENT = "settled-revision";
 const NAME = /^[a-z][a-z-]{0,31}$/;
 const TEXT_LENGTH_MAX = 262_144;
 const DOCUMENTS_MAX = 16;
-
-/**
- * Returns an error message if the cluster's feature level does not allow documents, otherwise null.
- */
-export function documentsRefusal({ featureLevel }: Pick<Replica, "featureLevel">): string | null {
-  if (featureLevel >= DOCUMENTS_LEVEL) return null;
-  return "the cluster still has the feature level of an older version: run `quorate upgrade finish` first";
-}
 
 export function applyDocument(replica: Replica, index: LogIndex, command: ChangeDocument): Applied {
   const { name, text } = command;

@@ -1,14 +1,5 @@
-/**
- * Tracks the feature levels that peers support, and raises the cluster's level (see
- * libs/core/src/feature-level.ts).
- */
-import {
-  DISK_LEVEL,
-  DOCUMENTS_LEVEL,
-  FIRST_LEVEL,
-  INTERLOCK_LEVEL,
-  type NodeName,
-} from "@quorate/core";
+/** Raises the cluster's feature level (see libs/core/src/feature-level.ts). */
+import { DISK_LEVEL, DOCUMENTS_LEVEL, INTERLOCK_LEVEL } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { noteEarlierDevices } from "../state/earlier-devices.ts";
 import { draft } from "../state/event-draft.ts";
@@ -23,30 +14,6 @@ import { seedLedger } from "../state/seed-ledger.ts";
 export const FIRST_LEVEL_REQUEST = "feature-level";
 
 type RaiseLevel = Extract<Command, { kind: "featureLevel" }>;
-
-/** The highest feature level that each peer supports, from its last packet. */
-export class KnownLevels {
-  readonly #levels = new Map<NodeName, number>();
-
-  note(node: NodeName, level: number = FIRST_LEVEL): void {
-    this.#levels.set(node, level);
-  }
-
-  of(node: NodeName): number | null {
-    return this.#levels.get(node) ?? null;
-  }
-
-  /** Returns the reason why the cluster cannot use this level yet, or null if it can. */
-  objection(level: number, others: readonly NodeName[]): string | null {
-    const older = others.filter((node) => (this.of(node) ?? level) < level);
-    if (older.length > 0) {
-      return `${older.join(", ")}: the installed version does not support feature level ${level}. Upgrade first`;
-    }
-    const unseen = others.filter((node) => this.of(node) === null);
-    if (unseen.length === 0) return null;
-    return `${unseen.join(", ")}: not reached yet, so the installed version is unknown. Try again when all nodes are up`;
-  }
-}
 
 export function applyFeatureLevel(replica: Replica, command: RaiseLevel): Applied {
   const { level, by, atMs, requestId } = command;

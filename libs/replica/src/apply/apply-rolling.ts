@@ -1,5 +1,5 @@
 /** Applies the changes of a rolling run: see rolling-run.ts. */
-import { type LogIndex, ROLLING_LEVEL, type WallMs } from "@quorate/core";
+import type { LogIndex, WallMs } from "@quorate/core";
 import { runEvents } from "../events/rolling-events.ts";
 import type { Command } from "../state/command.ts";
 import type { Applied, Replica } from "../state/replica.ts";
@@ -21,12 +21,6 @@ const OUTDATED: Refusal = {
   code: "QUORATE_CIB_STALE",
   message: "the run or the cluster's members have changed meanwhile",
 };
-
-/** Returns an error message if the cluster's feature level does not allow runs, otherwise null. */
-export function rollingRefusal({ featureLevel }: Pick<Replica, "featureLevel">): string | null {
-  if (featureLevel >= ROLLING_LEVEL) return null;
-  return "the cluster still has the feature level of an older version: run `quorate upgrade finish` first";
-}
 
 export function applyRolling(replica: Replica, index: LogIndex, command: Rolling): Applied {
   const before = replica.run;

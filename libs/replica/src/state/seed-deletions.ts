@@ -6,7 +6,7 @@ import { type Cib, type XmlElement, withSection } from "@quorate/cib";
 import { INTERLOCK_LEVEL, type ResourceId } from "@quorate/core";
 import { type RevisionContents, revisionsOf } from "./cib-history.ts";
 import { rememberDeletion, updateDeletions } from "./deletions.ts";
-import { holdersOf } from "./holder-ledger.ts";
+import { type Holder, holdersOf } from "./holder-ledger.ts";
 import type { Replica } from "./replica.ts";
 import { resourceIndex } from "./resource-index.ts";
 import { resourceHistory } from "./status-section.ts";
@@ -33,14 +33,13 @@ function isKnownStopped({ cib, nodes, ledger }: Replica, id: ResourceId): boolea
   return isKnown && !ledger.holders.has(id);
 }
 
-/** Returns why the level must not be raised now, or null. Seeding would miss such a start. */
-export function seedingObjection({ featureLevel, deletions, ledger }: Replica): string | null {
-  const starting = deletions
-    .flatMap(({ primitives }) => primitives.flatMap(({ id }) => holdersOf(ledger, id)))
-    .find(({ grant }) => grant !== undefined);
-  if (starting === undefined || featureLevel >= INTERLOCK_LEVEL) return null;
-  const { resource, node } = starting;
-  return `${resource} was deleted while it starts on ${node}. Try again when it has stopped`;
+/** Returns a start of a deleted resource that raising the level now would miss, or null. */
+export function unseededStart({ featureLevel, deletions, ledger }: Replica): Holder | null {
+  if (featureLevel >= INTERLOCK_LEVEL) return null;
+  const holders = deletions.flatMap(({ primitives }) =>
+    primitives.flatMap(({ id }) => holdersOf(ledger, id)),
+  );
+  return holders.find(({ grant }) => grant !== undefined) ?? null;
 }
 
 /** Returns the revisions from the first deletion of a primitive that has a holder, oldest first. */

@@ -4,7 +4,12 @@
  * accept older snapshots.
  */
 import { type XmlElement, makeCib } from "@quorate/cib";
-import { INTERLOCK_LEVEL, QuorateError } from "@quorate/core";
+import {
+  FEATURE_LEVEL,
+  GUARDED_SNAPSHOTS_LEVEL,
+  INTERLOCK_LEVEL,
+  QuorateError,
+} from "@quorate/core";
 import { NO_DRILLS, isEmpty } from "./drill-state.ts";
 import type { Replica } from "./replica.ts";
 import { seedDeletions } from "./seed-deletions.ts";
@@ -28,7 +33,7 @@ type Listed = "nodes" | "cursors" | "decisions" | "displaced" | "failureRows" | 
 export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   readonly [K in Listed]: Entries<Replica[K]>;
 } & {
-  readonly format: typeof FORMAT;
+  readonly format: number;
   readonly cib: Tree;
   readonly fencedBootIds: readonly string[];
   /** Absent until the first drill. */
@@ -59,7 +64,13 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
 /** Like `ReplicaState`, but the CIB has yet to be converted. */
 export type CapturedState = Omit<ReplicaState, "cib"> & { readonly cib: XmlElement };
 
-const FORMAT = 1;
+/**
+ * Both formats have the same fields. Release 0.8.0 checks only the format, so format 2 keeps it
+ * from continuing with the state of a level whose rules it lacks.
+ */
+function formatAt(featureLevel: number): number {
+  return featureLevel < GUARDED_SNAPSHOTS_LEVEL ? 1 : 2;
+}
 
 /** Returns the replica's state for a snapshot. */
 export function stateOf(replica: Replica): ReplicaState {
@@ -75,7 +86,7 @@ export function captureState(replica: Replica): CapturedState {
   const { founding, deadLetters, cibHistory, stagedPatches, deletions, run } = replica;
   const ledger = { holders: [...replica.ledger.holders], covered: [...replica.ledger.covered] };
   return {
-    format: FORMAT,
+    format: formatAt(featureLevel),
     applied,
     featureLevel,
     ...(founding === null ? {} : { founding }),
@@ -109,12 +120,13 @@ export function captureState(replica: Replica): CapturedState {
 
 /** Replaces the replica's contents in place, because other objects hold references to it. */
 export function restoreReplica(replica: Replica, state: ReplicaState): void {
-  const { format }: { readonly format: number } = state;
-  if (format !== FORMAT) {
-    const message = `the snapshot has format ${format}, but this version reads only format ${FORMAT}: upgrade Quorate`;
+  const { format, applied, featureLevel, roster, view, transition, lastChange } = state;
+  if (featureLevel > FEATURE_LEVEL || format !== formatAt(featureLevel)) {
+    const message =
+      `the snapshot has format ${format} and feature level ${featureLevel}, but this version ` +
+      `supports up to format ${formatAt(FEATURE_LEVEL)} and level ${FEATURE_LEVEL}: upgrade Quorate`;
     throw new QuorateError("QUORATE_WIRE_INVALID", message);
   }
-  const { applied, featureLevel, roster, view, transition, lastChange } = state;
   const { founding = null, run = null } = state;
   const cib = makeCib(elementOf(state.cib));
   Object.assign(replica, {

@@ -61,17 +61,6 @@ import {
 } from "../wire-field.ts";
 import { pooledCopy } from "./entry-pool.ts";
 
-/** The required feature level of each command kind that was added after version 0.1.0. */
-const NEWER_KINDS: ReadonlyMap<Command["kind"], number> = new Map([
-  ["featureLevel", 2],
-  ["members", 2],
-  ["drill", 6],
-  ["document", 4],
-  ["letters", 4],
-  ["rolling", 6],
-  ["cibPatch", 7],
-]);
-
 /** A command with the feature level needed to apply it. */
 export interface CommandEnvelope {
   readonly featureLevel: number;
@@ -84,7 +73,7 @@ const inEnvelope = fieldsOf("CommandEnvelope");
 /** Encodes a log entry's payload. `featureLevel` is the lowest level that can apply it. */
 export function encodeCommand(
   command: Command,
-  featureLevel: number = NEWER_KINDS.get(command.kind) ?? FIRST_LEVEL,
+  featureLevel: number = requiredLevel(command),
 ): Uint8Array {
   const level = countFromOne(
     count32(featureLevel, inEnvelope("feature_level")),
@@ -95,6 +84,14 @@ export function encodeCommand(
     command: commandToProto(command),
   });
   return pooledCopy(bytes);
+}
+
+/**
+ * The entry that raises the level needs that level. So an older release stops there, instead of
+ * applying the later entries by its own rules.
+ */
+function requiredLevel(command: Command): number {
+  return command.kind === "featureLevel" ? command.level : FIRST_LEVEL;
 }
 
 /**

@@ -146,10 +146,7 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
       }));
       return {};
     }, log),
-    finishUpgrade: rpcHandler(
-      finishUpgradeCall({ engine, askGateway, newId: randomUUID, requests, clock }),
-      log,
-    ),
+    finishUpgrade: rpcHandler(finishUpgradeCall({ engine, requests, clock }), log),
     raiseAlarm: rpcHandler(alarmCall({ cluster: config.cluster, requests, clock }), log),
     ...decisionCalls({
       callerOf,

@@ -2,7 +2,6 @@ import { parseCib } from "@quorate/cib";
 import { LOWEST_LEVEL } from "@quorate/core";
 import { applyCommand, createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
-import { finishUpgradeCall } from "./finish-upgrade-call.ts";
 import { createStorageCalls } from "./storage-calls.ts";
 import { createRequests } from "./submit-to-log.ts";
 
@@ -24,28 +23,14 @@ function clusterAt(featureLevel: number) {
   });
   const edit = (xml: string): void => void (replica.cib = parseCib(xml).value.cib);
   const parts = { engine: { replica }, requests, clock: { wallMs: () => 0 } };
-  return { ...createStorageCalls(parts), finish: finishUpgradeCall(parts), requests, edit };
+  return { ...createStorageCalls(parts), requests, edit };
 }
 
 const found = (resource: string, id = "") => ({ resource, metaId: id, dataId: id });
 
-test.each([2, 6])(
-  "a server that is stopped during an upgrade from level %i is not new",
-  async (level) => {
-    const { check, finish } = clusterAt(level);
-    expect(await check(found("old"))).toMatchObject({ value: "existing" });
-    await finish({ by: "test" });
-    expect(await check(found("old"))).toMatchObject({ value: "existing" });
-    expect(await check(found("added"))).toMatchObject({ value: "new" });
-  },
-);
-
-test("a server that an older node may have started after the first record is not new", async () => {
-  const { check, record, finish, edit } = clusterAt(6);
-  await record(found("old", "1"));
-  edit(CIB.replace('"old"', '"later"').replace("2.1", "2.2"));
-  await finish({ by: "test" });
-  expect(await check(found("later"))).toMatchObject({ value: "existing" });
+test("no server is new until the migration has recorded the existing ones", async () => {
+  const { check } = clusterAt(LOWEST_LEVEL - 1);
+  await expect(check(found("old"))).rejects.toThrow("not migrated");
 });
 
 test("a renamed server keeps its record", async () => {

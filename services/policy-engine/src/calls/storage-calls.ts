@@ -1,11 +1,5 @@
 /** Answers the PVFS2 agent's questions about its storage and its server: deploy/ocf/lib/pvfs2. */
-import {
-  LOWEST_LEVEL,
-  STORAGE_RECORDS_LEVEL,
-  type Result,
-  isQuorateError,
-  ok,
-} from "@quorate/core";
+import { LOWEST_LEVEL, QuorateError, type Result, isQuorateError } from "@quorate/core";
 import {
   type FoundStorage,
   STORAGE_DOCUMENT,
@@ -40,12 +34,8 @@ export function createStorageCalls(
   parts: DocumentWriterParts & { readonly requests: Requests },
 ): StorageCalls {
   const { engine, requests } = parts;
-  function records(): StorageRecords {
-    const { cib, documents, featureLevel } = engine.replica;
-    // Until the store is migrated, a server without a record may well have a storage space
-    const fallback = featureLevel < LOWEST_LEVEL ? UNIDENTIFIED : undefined;
-    return storageRecords(documents.get(STORAGE_DOCUMENT)?.text, cib, fallback);
-  }
+  const records = (): StorageRecords =>
+    storageRecords(engine.replica.documents.get(STORAGE_DOCUMENT)?.text, engine.replica.cib);
   const judge = (found: FoundStorage): Answer => judgeStorage(records(), found, engine.replica.cib);
   return {
     mounts: (resource) => mountPointsOf(engine.replica.cib, resource),
@@ -56,6 +46,9 @@ export function createStorageCalls(
       if (local.ok && local.value !== "new") return local;
       // This replica may lag behind a first start or a replacement
       await requests.ask((requestId) => ({ kind: "read", requestId }));
+      // Only the migration to that level records the servers that have already run
+      if (engine.replica.featureLevel < LOWEST_LEVEL)
+        throw new QuorateError("QUORATE_UNSAFE", "the cluster's stored data is not migrated yet");
       return judge(found);
     },
     async record(found) {
@@ -64,7 +57,6 @@ export function createStorageCalls(
       for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
         const answer = judge(found);
         if (!answer.ok || records().get(resource) === id) return answer;
-        if (engine.replica.featureLevel < LOWEST_LEVEL) return ok("existing");
         await submitDocument(parts, {
           name: STORAGE_DOCUMENT,
           expected: engine.replica.documents.get(STORAGE_DOCUMENT)?.version ?? 0,
@@ -75,23 +67,6 @@ export function createStorageCalls(
       throw new Error(`the document "${STORAGE_DOCUMENT}" keeps changing`);
     },
   };
-}
-
-/** Records the servers that were stopped throughout an upgrade from `featureLevel`. */
-export async function recordExistingServers(
-  parts: DocumentWriterParts,
-  featureLevel: number,
-  by: string,
-): Promise<void> {
-  const { cib, documents } = parts.engine.replica;
-  const { version: expected = 0, text: old = "" } = documents.get(STORAGE_DOCUMENT) ?? {};
-  const fallback = featureLevel < STORAGE_RECORDS_LEVEL ? UNIDENTIFIED : undefined;
-  const text = storageText(storageRecords(old, cib, fallback));
-  // An agent's concurrent record includes the same servers
-  if (text !== old)
-    await submitDocument(parts, { name: STORAGE_DOCUMENT, expected, text, by }).catch(
-      ignoreConflict,
-    );
 }
 
 function ignoreConflict(error: unknown): void {

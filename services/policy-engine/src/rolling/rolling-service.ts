@@ -19,7 +19,6 @@ import {
   type RunKindName,
   type RunOptions,
   isOpenRun,
-  rollingRefusal,
   runCommand,
   runTitle,
 } from "@quorate/replica";
@@ -173,9 +172,7 @@ function refusalOf({ replica, report }: RollingServiceParts["engine"]): string |
     return `the ${runTitle(run)} that ${run.by} started has not ended: see \`${runCommand(run)} status\``;
   if (workingNodes(replica).length < 2) return "a rolling run needs at least two nodes";
   const shortfall = firstShortfall(replica, unreachableNodes(replica, report));
-  return shortfall === null
-    ? rollingRefusal(replica)
-    : `all nodes must be up: wait for ${shortfall}`;
+  return shortfall === null ? null : `all nodes must be up: wait for ${shortfall}`;
 }
 
 async function whyUnfit(

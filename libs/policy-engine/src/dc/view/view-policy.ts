@@ -25,6 +25,8 @@ export interface ViewInput {
   readonly liveness: Pick<Liveness, "of" | "isCondemned" | "isColdStart" | "clock">;
   /** Whether a peer uses the store that the member list names, or null before its first packet. */
   readonly storeOf: (node: NodeName) => "known" | "other" | null;
+  /** Whether a peer's release is too old for a member, or null before its first packet. */
+  readonly isOutdated?: (node: NodeName) => boolean | null;
   /** True while the loss of a condemned node waits for the scheduler's forecast. */
   readonly isUndecided?: (node: NodeName) => boolean;
   /** True if this DC committed the current view, and so has seen the view's members. */
@@ -142,7 +144,8 @@ function judgeBoot(input: ViewInput, subject: Subject, bootId: BootId): Verdict 
   const member = { node, bootId };
   if (entry !== undefined || isExpected(record)) return { kind: "member", member };
   if (isUnheardByMajority(input, peer!)) return null;
-  return { kind: input.answered.get(node) === bootId ? "member" : "candidate", member };
+  const hasAnswered = input.answered.get(node) === bootId && input.isOutdated?.(node) !== null;
+  return { kind: hasAnswered ? "member" : "candidate", member };
 }
 
 /**
@@ -160,8 +163,10 @@ function isUnheardByMajority({ replica, report }: ViewInput, peer: PeerReport): 
 }
 
 /** True if the node is connected both ways, its services run, and its last boot is over. */
-function isReady({ replica, storeOf, rules }: ViewInput, peer: PeerReport): boolean {
+function isReady(input: ViewInput, peer: PeerReport): boolean {
+  const { replica, storeOf, rules } = input;
   const { node, state, mutual, majoritySuspects, progress } = peer;
+  if (input.isOutdated?.(node) === true) return false;
   const ages = [progress?.executorAgeMs, progress?.policyEngineAgeMs];
   if (ages.some((ageMs) => (ageMs ?? Infinity) > rules.admitProgressMs)) return false;
   if (mayStillRun(replica, peer) && storeOf(node) !== "known") return false;

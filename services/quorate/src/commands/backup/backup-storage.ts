@@ -9,6 +9,7 @@ import {
   clusterParts,
   storageRecords,
   storageText,
+  withExistingServers,
 } from "@quorate/pvfs2";
 
 export async function storageInstructions(client: QuorateClient, cib: Cib): Promise<string[]> {
@@ -27,7 +28,7 @@ export async function restoreStorageRecords(
 ): Promise<void> {
   if (clusterParts(cib).daemons.length === 0) return;
   const [, lines = ""] = /<\?quorate-storage\s([^?]*)\?>/.exec(text) ?? [];
-  const saved = storageRecords(lines, cib, UNIDENTIFIED);
+  const saved = withExistingServers(storageRecords(lines, cib), cib);
   const client = await cli.client();
   const { version: expected = 0, text: old = "" } =
     (await client.getDocument(STORAGE_DOCUMENT)) ?? {};
