@@ -11,7 +11,7 @@ import type {
   ResourceStatus,
 } from "@quorate/wire";
 import { describe, expect, test } from "vitest";
-import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
+import { fakeClusterStatus, withConditions } from "@quorate/fixtures/cluster-status";
 import { displayWidth, foldText } from "@quorate/terminal";
 import { renderResources } from "./render-resources.ts";
 import { renderStatus } from "./render-status.ts";
@@ -161,17 +161,19 @@ function failed(more: Partial<FailedOperationStatus> = {}): FailedOperationStatu
 }
 
 function status(more: Partial<ClusterStatus> = {}): ClusterStatus {
-  return fakeClusterStatus({
-    cluster: "pvfs2-ha",
-    atMs: AT_MS,
-    votes: { present: 5, expected: 5, needed: 3 },
-    cibVersion: { adminEpoch: 0, epoch: 12, numUpdates: 57 },
-    lastChange: { atMs: AT_MS - 3_600_000, by: "root@node1" },
-    view: { id: 41, members: NODES },
-    nodes: NODES.map((name) => node(name)),
-    resources: [...servers(home), fencing(NODES)],
-    ...more,
-  });
+  return withConditions(
+    fakeClusterStatus({
+      cluster: "pvfs2-ha",
+      atMs: AT_MS,
+      votes: { present: 5, expected: 5, needed: 3 },
+      cibVersion: { adminEpoch: 0, epoch: 12, numUpdates: 57 },
+      lastChange: { atMs: AT_MS - 3_600_000, by: "root@node1" },
+      view: { id: 41, members: NODES },
+      nodes: NODES.map((name) => node(name)),
+      resources: [...servers(home), fencing(NODES)],
+      ...more,
+    }),
+  );
 }
 
 const nodesWith = (name: string, state: string, more: Partial<NodeStatus> = {}): NodeStatus[] =>

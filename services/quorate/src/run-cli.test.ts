@@ -854,21 +854,10 @@ describe("fencing", () => {
     if (exit !== 0) expect(errors).toContain("quorate fence history node2");
   });
 
-  test.each([
-    {
-      name: "a reboot was already in progress",
-      done: { action: "reboot" } as const,
-      want: /already/,
-    },
-    {
-      name: "the server does not report the action",
-      done: {},
-      want: /version that does not support --off/,
-    },
-  ])("--off fails if the node may be on again: $name", async ({ done, want }) => {
-    fenceDone = done;
+  test("--off fails if the node may be on again, because a reboot was in progress", async () => {
+    fenceDone = { action: "reboot" };
     expect(await run(["fence", "node2", "--off"])).toBe(1);
-    expect(errors).toMatch(want);
+    expect(errors).toMatch(/already/);
     expect(await run(["fence", "node2"])).toBe(0);
   });
 

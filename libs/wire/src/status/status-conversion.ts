@@ -99,7 +99,7 @@ export function clusterStatusFromProto(
       secondsLeft,
     })),
     problems: given.problems.map(problemFromProto),
-    conditions: given.health?.conditions.map(conditionFromProto) ?? [],
+    conditions: conditionsFromProto(given),
     notes: given.notes,
     ...(given.featureLevelKnown === 0 ? {} : { featureLevelKnown: given.featureLevelKnown }),
     ...(given.timers ? { timers: given.timers } : {}),
@@ -107,6 +107,12 @@ export function clusterStatusFromProto(
     ...(given.inTransition ? { isInTransition: true } : {}),
     ...(given.replicaLags.length > 0 ? { replicaLags: given.replicaLags } : {}),
   };
+}
+
+/** Only a brief status, which has no nodes, may lack them: an empty list would read as healthy. */
+function conditionsFromProto({ health, nodes }: ClusterStatusProto): ClusterStatus["conditions"] {
+  if (!health && nodes.length === 0) return [];
+  return present(health, at("health")).conditions.map(conditionFromProto);
 }
 
 function votesToProto(votes: VoteStatus): VoteStatus {

@@ -8,7 +8,7 @@ import type { ClusterEvent } from "@quorate/core";
 import type { NodeStatus, ResourceStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { code, markdownTable } from "../../../../scripts/docs/markdown-table.ts";
-import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
+import { fakeClusterStatus, withConditions } from "@quorate/fixtures/cluster-status";
 import type { MetricFamily } from "./metric-family.ts";
 import { nearMissMetrics } from "./near-miss-metrics.ts";
 import { COMMIT_METRIC } from "./node-metrics.ts";
@@ -58,28 +58,30 @@ function resource(id: string, change: Partial<ResourceStatus> = {}): ResourceSta
 }
 
 const silent = { name: "udp:san", up: false, silentMs: 9_000 };
-const STATUS = fakeClusterStatus({
-  node: "n1",
-  dc: "n1",
-  votes: { present: 2, expected: 3, needed: 2 },
-  replicaLags: [
-    { primitive: "pg", node: "n2", unit: "bytes", amount: 1_200 },
-    { primitive: "maria", node: "n2", unit: "transactions", amount: 7 },
-  ],
-  cibVersion: { adminEpoch: 0, epoch: 1, numUpdates: 0 },
-  lastChange: { atMs: 1_766_000_000_500, by: null },
-  nodes: [
-    node("n1", { attributes: { site: 'a "b"', "db-password": SECRET, "#private:x": SECRET } }),
-    node("n2", { links: [silent, { name: "nats", up: true, silentMs: 9 }] }),
-    node("n3", { online: false, unclean: true, links: [{ ...silent, name: "nats" }] }),
-  ],
-  resources: [
-    resource("web", { kind: "group", children: [resource("ip"), resource("fs", { nodes: [] })] }),
-  ],
-  failCounts: [
-    { node: "n2", resource: "ip", count: 1_000_000, migrationThreshold: 3, lastFailureMs: null },
-  ],
-});
+const STATUS = withConditions(
+  fakeClusterStatus({
+    node: "n1",
+    dc: "n1",
+    votes: { present: 2, expected: 3, needed: 2 },
+    replicaLags: [
+      { primitive: "pg", node: "n2", unit: "bytes", amount: 1_200 },
+      { primitive: "maria", node: "n2", unit: "transactions", amount: 7 },
+    ],
+    cibVersion: { adminEpoch: 0, epoch: 1, numUpdates: 0 },
+    lastChange: { atMs: 1_766_000_000_500, by: null },
+    nodes: [
+      node("n1", { attributes: { site: 'a "b"', "db-password": SECRET, "#private:x": SECRET } }),
+      node("n2", { links: [silent, { name: "nats", up: true, silentMs: 9 }] }),
+      node("n3", { online: false, unclean: true, links: [{ ...silent, name: "nats" }] }),
+    ],
+    resources: [
+      resource("web", { kind: "group", children: [resource("ip"), resource("fs", { nodes: [] })] }),
+    ],
+    failCounts: [
+      { node: "n2", resource: "ip", count: 1_000_000, migrationThreshold: 3, lastFailureMs: null },
+    ],
+  }),
+);
 
 function cibWith(constraints: string) {
   const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>

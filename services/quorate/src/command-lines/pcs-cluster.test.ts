@@ -78,10 +78,10 @@ function xmlOf(id: string): string | null {
   return found === null ? null : serializeXml(found);
 }
 
-test("delete stops a resource while its constraints still exist", async () => {
+test("delete stops a resource with the resource that depends on it", async () => {
   await done("resource delete disk");
-  // An orphan would be stopped without the resource that depends on it
-  expect(actions().slice(0, 2)).toEqual(["Stop disk", "Stop db"]);
+  // The actions are in CIB order, with deleted resources last
+  expect(actions().slice(0, 2)).toEqual(["Stop db", "Stop disk"]);
   await done("status query resource db is-state started");
   expect([xmlOf("disk"), xmlOf("after")]).toEqual([null, null]);
 });

@@ -4,7 +4,7 @@ import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { BUSY_NODE } from "@quorate/fixtures/busy-node";
-import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
+import { fakeClusterStatus, withConditions } from "@quorate/fixtures/cluster-status";
 import { twoNodesAdvice } from "../commands/bootstrap/two-nodes-advice.ts";
 import { runCli } from "../run-cli.ts";
 
@@ -158,7 +158,7 @@ test("status shows the phase, and its message only once", async () => {
 });
 
 test("check gives the reason why a node has no quorum", async () => {
-  answers = [statusIn("waiting", { haveQuorum: false, dc: null })];
+  answers = [withConditions(statusIn("waiting", { haveQuorum: false, dc: null }))];
   expect(await run("check")).toBe(2);
   expect(out).toContain("node1 has no quorum: the message of waiting");
 });

@@ -67,6 +67,7 @@ const client: Partial<QuorateClient> = {
     const nodes = ["node1", "node2"].map((name) => ({ name }));
     return { cluster, nodes, featureLevel: FEATURE_LEVEL } as unknown as ClusterStatus;
   },
+  listRecipients: async () => [],
   cibQuery: async () => ({
     xml: serializeCib(cib),
     version: cib.version,

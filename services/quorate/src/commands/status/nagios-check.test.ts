@@ -7,6 +7,8 @@ import { QuorateError } from "@quorate/core";
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
+import { withConditions } from "@quorate/fixtures/cluster-status";
+import { fromOlderProblem } from "@quorate/health";
 import { runCli } from "../../run-cli.ts";
 
 const node = (name: string, online = true): NodeStatus => ({ name, online }) as NodeStatus;
@@ -24,6 +26,8 @@ const WELL = {
   failedOperations: [],
   failCounts: [],
   pendingFencing: [],
+  problems: [],
+  conditions: [],
 } as unknown as ClusterStatus;
 
 interface Given {
@@ -82,7 +86,10 @@ test.each<{ name: string; change: Partial<ClusterStatus>; code: number; out: Reg
     out: /^CLUSTER CRIT: n1 has no quorum: it starts nothing, No DC \| /,
   },
 ])("$name", async ({ change, code, out }) => {
-  const status = async () => ({ ...WELL, ...change });
+  const status = async () => {
+    const conditions = (change.problems ?? []).map(fromOlderProblem);
+    return withConditions({ ...WELL, ...change, conditions });
+  };
   expect(await check({ status })).toEqual({ code, out: expect.stringMatching(out) });
 });
 

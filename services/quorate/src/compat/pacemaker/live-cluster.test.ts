@@ -290,7 +290,7 @@ describe("output", () => {
   test("crm_mon shows live-only details such as warnings and fencing history", async () => {
     expect(await run(["crm_mon", "-1"])).toBe(0);
     expect(out).toMatch(
-      /Stack: NATS\n.*Current DC: n1 \(version feature-level-2\) - partition with quorum/,
+      /Stack: NATS\n.*Current DC: n1 \(version feature-level-9\) - partition with quorum/,
     );
     expect(out).toContain("by root on n2");
     expect(out).toContain("*** A disk is nearly full");
@@ -371,9 +371,9 @@ test("a patch does not overwrite a concurrent change", async () => {
   expect(serializeCib(cib)).not.toContain("<rsc_location");
 });
 
-test("crm_resource --fail is refused during an upgrade", async () => {
-  expect([await run(["crm_resource", "--fail", "-r", "web"]), changes()]).toEqual([69, []]);
-  expect(errors).toContain("quorate upgrade finish");
+test("crm_resource --fail sends the request as an attribute of this node", async () => {
+  expect(await run(["crm_resource", "--fail", "-r", "web"])).toBe(0);
+  expect(changes()).toEqual(["attribute n1 #fail-resource=web"]);
 });
 
 describe("the stand-ins of Corosync's tools show a degraded cluster", () => {
