@@ -656,7 +656,7 @@ describe("limits", () => {
   });
 });
 
-/** Existing logs and older nodes use these bytes, so their encoding must never change. */
+/** Existing logs and running nodes use these bytes, so their encoding must never change. */
 describe("old messages", () => {
   test("entry", () => {
     const entry = { index: 5, term: 3, data: new Uint8Array([1, 2, 3]) };

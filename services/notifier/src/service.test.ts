@@ -436,7 +436,7 @@ test("does not let a full mailbox delay other addresses, and delivers its backlo
       .flatMap(({ to: those, headers }) => (those.includes(who) ? [headers["x-quorate-id"]] : []));
   await until(() => got("ada@example.org").length === 3, "Ada has three");
   await until(() => peer.cursors.get("ops/ada@example.org")?.index === 4, "her cursor says so");
-  expect(peer.cursors.get("ops")?.index, "where 0.2.0 would continue").toBe(1);
+  expect(peer.cursors.get("ops")?.index, "the sink follows its slowest address").toBe(1);
   expect((await status()).sinks[0]).toMatchObject({
     name: "ops",
     waiting: 3,

@@ -827,10 +827,7 @@ describe("resources", () => {
     );
     expect(await run(["resource", "clear", "web"])).toBe(0);
     expect(serializeCib(cib)).not.toContain("cli-prefer");
-    expect(
-      await run(["resource", "move", "web", "node2"]),
-      "as scripts written for 0.1.0 call it",
-    ).toBe(0);
+    expect(await run(["resource", "move", "web", "node2"]), "in its short form").toBe(0);
     expect(await run(["resource", "clear", "web"])).toBe(0);
     expect([
       await run(["resource", "clear", "web"]),

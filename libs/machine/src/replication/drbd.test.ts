@@ -60,8 +60,8 @@ test.each([
   });
   const state = cause === "" ? "current" : "stale";
   expect(judgeCopies(read)).toMatchObject([{ state: "current" }, { state, cause }]);
-  const older = { ...read[1], reading: { kind: "unchecked", cause: "an older release" } };
-  expect(judgeCopies([read[0], older])[1].state).toBe(cause === "" ? "unchecked" : "stale");
+  const unchecked = { ...read[1], reading: { kind: "unchecked", cause: "there is no login" } };
+  expect(judgeCopies([read[0], unchecked])[1].state).toBe(cause === "" ? "unchecked" : "stale");
 });
 
 test("a secondary without any primary is not known to be current", () => {

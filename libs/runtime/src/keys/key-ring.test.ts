@@ -49,7 +49,7 @@ test("all nodes accept each other's packets after every step of a key rotation",
   ).toBeNull();
 });
 
-test("a node older than 0.3.0 accepts packets from a node that already has the new key", async () => {
+test("a node with only the previous key accepts packets from a node that already has the new key", async () => {
   const paths = nodePaths("d");
   await keepCommonKey(paths, OLD);
   await replaceKey(paths, NEW);

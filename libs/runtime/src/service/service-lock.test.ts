@@ -101,7 +101,7 @@ test("a process takes the locks of all its services, or none", async () => {
   for (const service of services) (await lock(service)).release();
 });
 
-test("detects a process without a lock, as in version 0.1.0, by its socket", async () => {
+test("detects a process without a lock by its socket", async () => {
   const path = join(dir, "run/executor.sock");
   const server: Server = await new Promise((resolve) => {
     const listening = createServer().listen(path, () => resolve(listening));

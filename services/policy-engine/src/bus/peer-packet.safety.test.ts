@@ -41,8 +41,7 @@ test("accepts a forwarded client request", () => {
   });
 });
 
-test("a version without fragmentation rejects a fragment of a large packet", async () => {
-  // Version 0.1.0 passes a fragment of a split bus message straight to these decoders
+test("the decoders reject a fragment of a large packet", async () => {
   const piece = new Uint8Array([
     7,
     ...new TextEncoder().encode("quorate"),

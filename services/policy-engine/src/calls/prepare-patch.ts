@@ -31,7 +31,6 @@ import {
 export interface PatchJob {
   readonly operation: CibOperation;
   readonly caller: Caller;
-  readonly featureLevel: number;
   /** The private parameters of each agent, by its full name. */
   readonly privateNames: ReadonlyMap<string, ReturnType<PrivateParameters>>;
 }
@@ -80,10 +79,7 @@ export function patchOfOperation(cib: Cib, job: PatchJob): AuthorizedChange | nu
  * Validates only the entries in which `edited`, an administrator's edited copy of the CIB, differs.
  * Returns null unless the edit is small and certainly acceptable; `patchOfOperation` then decides.
  */
-export function patchOfEdit(
-  state: Pick<Replica, "cib" | "featureLevel">,
-  edited: XmlElement,
-): PreparedPatch | null {
+export function patchOfEdit(state: Pick<Replica, "cib">, edited: XmlElement): PreparedPatch | null {
   const { cib } = state;
   if (!isSameEpoch(readVersion(edited), cib.version)) return null;
   const patch = createCibPatch(cib, edited, { kind: "replace", section: "all" });

@@ -101,7 +101,7 @@ describe.each(RESTARTS)("%s", (verb) => {
 });
 
 test.each([false, true])(
-  "a restart keeps a disable before its stop; old node: %s",
+  "a restart keeps a disable before its stop; busy node: %s",
   async (isBusy) => {
     cluster.isBusy = isBusy;
     const { text } = await interleaved("resource restart db --wait 5", "resource disable db", 1);
