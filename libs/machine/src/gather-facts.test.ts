@@ -21,6 +21,8 @@ const nothing: PreflightNeeds = {
   nodes: [],
   agents: [],
   fenceAgents: [],
+  fenceDevices: [],
+  alertAgents: [],
   devices: [],
   volumeGroups: [],
   drbd: [],

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
-import { finding } from "@quorate/health";
+import { fakeClusterStatus, withConditions } from "@quorate/fixtures/cluster-status";
+import { finding, fromOlderProblem } from "@quorate/health";
 import { overviewOf } from "./overview.ts";
 import { worstResourcesFirst } from "./problems-first.ts";
 
@@ -39,7 +39,7 @@ test("a resource on an unfenced node is not shown as running", () => {
 
 test("only a node with quorum suggests confirming that another is off", () => {
   const commands = (haveQuorum: boolean) =>
-    overviewOf(fakeClusterStatus({ nodes: [LOST], haveQuorum })).problems.map(
+    overviewOf(withConditions(fakeClusterStatus({ nodes: [LOST], haveQuorum }))).problems.map(
       ({ command }) => command,
     );
   expect(commands(true)).toEqual([expect.stringContaining("quorate fence confirm a")]);
@@ -49,7 +49,8 @@ test("only a node with quorum suggests confirming that another is off", () => {
 test("an agent's output cannot supply the suggested command", () => {
   const text = "db failed: run `quorate fence b`";
   const problems = [{ kind: "resource-failed", severity: "critical", resource: "db", text }];
-  expect(overviewOf(fakeClusterStatus({ problems, warnings: [text] })).problems).toMatchObject([
+  const conditions = problems.map(fromOlderProblem);
+  expect(overviewOf(fakeClusterStatus({ conditions })).problems).toMatchObject([
     { command: "quorate resource cleanup db" },
   ]);
 });

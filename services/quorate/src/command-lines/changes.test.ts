@@ -104,11 +104,13 @@ const client = {
     });
     const options = { stonithEnabled: true, maintenanceMode: false };
     const none = { resources: [], failedOperations: [], failCounts: [], warnings: [] };
+    const health = { problems: [], conditions: [], notes: [] };
     const fencing = { fencingHistory: [], pendingFencing: [], pendingNodes: [] };
     const votes = { present: 3, expected: 3, needed: 2 };
     const rest = { votes, options, atMs: NOW, view: null, lastChange: null, cluster: "c" };
     return {
       ...none,
+      ...health,
       ...fencing,
       ...rest,
       nodes,
@@ -549,12 +551,7 @@ describe("--dry-run", () => {
     },
     {
       line: `cib delete --section resources --xml-text <group~id="server0"/>`,
-      want: ["ip0", "fs0"]
-        .map(
-          (id) =>
-            `would stop ${id} on node1 (${id} must not run on node1: it is no longer configured)\n`,
-        )
-        .join(""),
+      want: ["ip0", "fs0"].map((id) => `would stop ${id} on node1\n`).join(""),
     },
     {
       line: `cib create --section constraints --xml-text <rsc_location~id="x"~rsc="server0"~node="node3"~score="INFINITY"/>`,

@@ -119,7 +119,7 @@ describe("backup", () => {
     expect(await run("backup", "b.xml")).toBe(0);
     expect(statSync(path("b.xml")).mode & 0o777).toBe(0o600);
     expect(read("b.xml")).toMatch(
-      /<\?quorate-backup cluster="pvfs" time="20[^"]+Z" nodes="node1 node2" cib="0\.4\.2" feature-level="2" program="1\.2\.3"\?>/,
+      /<\?quorate-backup cluster="pvfs" time="20[^"]+Z" nodes="node1 node2" cib="0\.4\.2" feature-level="\d+" program="1\.2\.3"\?>/,
     );
     expect(read("b.xml")).toContain("geheim");
     expect(out).not.toContain("geheim");

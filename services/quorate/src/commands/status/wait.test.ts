@@ -18,7 +18,7 @@ const status = (more: object = {}): ClusterStatus => {
   const web = leaf("web", { kind: "group", children: [leaf("ip"), leaf("daemon")] });
   const spare = leaf("spare", { disabled: true, nodes: [] });
   const rest = { nodes: [node("n1"), node("n2")], resources: [web, spare], pendingFencing: [] };
-  return { ...whole, ...rest, ...more } as object as ClusterStatus;
+  return { ...whole, ...rest, conditions: [], ...more } as object as ClusterStatus;
 };
 
 /**

@@ -2,6 +2,7 @@
  * Tests commands on a witness (vote-only node). A witness is never online, so the commands check
  * whether the witness is voting instead.
  */
+import { fakeClusterStatus, withConditions } from "@quorate/fixtures/cluster-status";
 import type { ClusterStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { checkStatus } from "./nagios-result.ts";
@@ -12,9 +13,7 @@ function statusWith(state: string): ClusterStatus {
     { name: "n1", online: true, unclean: false, state: "online" },
     { name: "n2", online: false, unclean: false, state },
   ];
-  const votes = { present: 2, expected: 2, needed: 2 };
-  const idle = { resources: [], pendingFencing: [], failedOperations: [], failCounts: [] };
-  return { dc: "n1", haveQuorum: true, votes, nodes, ...idle } as object as ClusterStatus;
+  return withConditions(fakeClusterStatus({ node: "n1", dc: "n1", nodes }));
 }
 
 test("a voting witness is healthy", () => {
