@@ -1,5 +1,4 @@
 /** Classifies operation results as success or failure. */
-import { DEGRADED_PRIMARY_LEVEL } from "@quorate/core";
 import type { OperationResult } from "./types.ts";
 
 /** OCF exit codes that report a definite resource state. */
@@ -35,13 +34,8 @@ export function isFailure(result: Outcome): boolean {
   return rc !== operation.targetRc && !(operation.targetRc === 0 && rc === DEGRADED);
 }
 
-/** Like `isFailure`, for the replicated state, which replays the entries of every level. */
-export function isFailureAtLevel(result: Outcome, featureLevel: number): boolean {
-  return isFailure(result) || (featureLevel < DEGRADED_PRIMARY_LEVEL && isDegradedPrimary(result));
-}
-
 /** True if the recurring monitor of a promoted instance has found it promoted, but degraded. */
-function isDegradedPrimary({ operation, status, rc }: Outcome): boolean {
+export function isDegradedPrimary({ operation, status, rc }: Outcome): boolean {
   const { task, intervalMs, targetRc } = operation;
   const expectsPromoted = task === "monitor" && intervalMs > 0 && targetRc === PROMOTED;
   return expectsPromoted && status === "done" && rc === PROMOTED_DEGRADED;

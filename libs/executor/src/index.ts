@@ -11,7 +11,7 @@ export type {
   WatchListener,
   WatchPort,
 } from "./executor-loop.ts";
-export { isDefinite, isFailure, isFailureAtLevel, isRejection } from "./failure.ts";
+export { isDefinite, isDegradedPrimary, isFailure, isRejection } from "./failure.ts";
 export { DefinitionTracker } from "./definition-tracker.ts";
 export { RESTART_SESSION_PREFIX, RestartPermits, isRestartStep } from "./restart-permits.ts";
 export { CANCELLED_BY_DC, History, changesState, isProbe, isReload } from "./history.ts";

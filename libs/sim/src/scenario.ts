@@ -305,7 +305,11 @@ function play({
     timing: production ? PRODUCTION_TIMING : QUICK_TIMING,
     ...(site === null
       ? {}
-      : { options: FIXED_OPTIONS, foundingLevel: site.featureLevel, logScale: LOG_SCALE }),
+      : {
+          options: FIXED_OPTIONS,
+          foundingLevel: foundingLevelOf(site, seed),
+          logScale: LOG_SCALE,
+        }),
     ...(randomOptions ? { options: drawOptions(new Prng(seed ^ 0x0b7_105)) } : {}),
     seed: timingSeed,
     // Agents write their attributes through a background task
@@ -460,4 +464,10 @@ function drawAdministrator(
 function administratorPrng(seed: number, profile: Profile): Prng | null {
   const prng = new Prng(seed ^ 0xad_314);
   return needsAdministrator(profile) || prng.below(ADMINISTRATED_ONE_OF) === 0 ? prng : null;
+}
+
+/** A third of the sites at the previous release's level reach it by a migration. */
+function foundingLevelOf({ featureLevel }: Site, seed: number): number | undefined {
+  if (featureLevel === undefined || seed % 3 !== 0) return featureLevel;
+  return 1 + (Math.floor(seed / 3) % (featureLevel - 1));
 }

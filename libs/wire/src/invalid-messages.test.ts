@@ -225,7 +225,7 @@ const request = (kind: ExecutorRequestProto["kind"]): Uint8Array =>
   bytes(ExecutorRequestProto, { kind });
 const executed = (change: Partial<Execute>): Uint8Array =>
   request({ $case: "execute", value: { ...execute, ...change } });
-const entryOf = (command: CommandEnvelopeProto["command"], featureLevel = 1): Uint8Array =>
+const entryOf = (command: CommandEnvelopeProto["command"], featureLevel = 9): Uint8Array =>
   bytes(CommandEnvelopeProto, { featureLevel, command });
 const inEntry = (kind: NonNullable<typeof ended.kind>, change: object): Uint8Array =>
   entryOf({ ...ended, kind: { ...kind, value: { ...kind.value, ...change } } as never });

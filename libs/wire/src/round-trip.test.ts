@@ -210,8 +210,8 @@ const raftPacket: Arbitrary<Packet> = fc.oneof(
     kind: fc.constant("hello"),
     hello: hello.map((said) => ({
       ...said,
-      featureLevel: 7,
-      foundingLevel: 2,
+      featureLevel: 10,
+      foundingLevel: 9,
       learners: { n: "s" },
       changedAt: 5,
       founders: ["n", "m"],

@@ -1,5 +1,6 @@
 import { parseCib } from "@quorate/cib";
 import { allFenceDevices, fencePlan, plugIdentity } from "@quorate/fencing-gateway";
+import { FEATURE_LEVEL } from "@quorate/core";
 import { createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
 import { planQuery } from "./fence-planning.ts";
@@ -11,7 +12,7 @@ function replicaWith({ id = "d", type, ...parameters }: Record<string, string>) 
   const device = `<primitive id="${id}" class="stonith" type="${type}"><instance_attributes id="p">${pairs.join("")}</instance_attributes></primitive>`;
   const nodes = `<nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>`;
   const xml = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>${nodes}<resources>${device}</resources><constraints/></configuration><status/></cib>`;
-  return { ...createReplica(["n1", "n2"], parseCib(xml).value.cib), featureLevel: 6 };
+  return { ...createReplica(["n1", "n2"], parseCib(xml).value.cib), featureLevel: FEATURE_LEVEL };
 }
 
 const PDU = { type: "apc-pdu-snmp", ip: "192.0.2.1", pcmk_host_map: "n1:1;n2:2" };

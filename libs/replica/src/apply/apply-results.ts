@@ -13,7 +13,8 @@ import {
   type ResourceId,
   type WallMs,
 } from "@quorate/core";
-import { type OperationResult, isFailure, isFailureAtLevel } from "@quorate/executor";
+import { type OperationResult, isFailure } from "@quorate/executor";
+import { isFailureAtLevel } from "../state/failure-at-level.ts";
 import { hasFailedStart, isActiveOn } from "../state/resource-activity.ts";
 import { attributeEvents } from "../events/attribute-events.ts";
 import { isForgottenMonitor } from "../state/cleaned-history.ts";

@@ -19,15 +19,9 @@ import {
   RELOAD_LEVEL,
   UNVERIFIED_LEVEL,
 } from "@quorate/core";
-import {
-  type OperationResult,
-  isDefinite,
-  isFailure,
-  isFailureAtLevel,
-  isProbe,
-  isReload,
-} from "@quorate/executor";
+import { type OperationResult, isDefinite, isFailure, isProbe, isReload } from "@quorate/executor";
 import { operationDigest } from "@quorate/ocf";
+import { isFailureAtLevel } from "./failure-at-level.ts";
 import {
   inconclusiveProbe,
   isPresumedAfter,

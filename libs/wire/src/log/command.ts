@@ -4,7 +4,7 @@
  * applying entries rather than diverge.
  */
 import type { Command } from "@quorate/replica";
-import { FEATURE_LEVEL, FIRST_LEVEL } from "@quorate/core";
+import { FEATURE_LEVEL } from "@quorate/core";
 import { CommandEnvelopeProto, type CommandProto } from "../gen/quorate/policy/v1/command.ts";
 import {
   fenceConfirmedFromProto,
@@ -61,6 +61,9 @@ import {
 } from "../wire-field.ts";
 import { pooledCopy } from "./entry-pool.ts";
 
+/** The envelope of a command that needs no more than the log before it. */
+const ANY_RELEASE = 1;
+
 /** A command with the feature level needed to apply it. */
 export interface CommandEnvelope {
   readonly featureLevel: number;
@@ -91,7 +94,7 @@ export function encodeCommand(
  * applying the later entries by its own rules.
  */
 function requiredLevel(command: Command): number {
-  return command.kind === "featureLevel" ? command.level : FIRST_LEVEL;
+  return command.kind === "featureLevel" ? command.level : ANY_RELEASE;
 }
 
 /**
