@@ -37,7 +37,7 @@ membership: { deadTimeMs: 900 }
 
 type Env = Record<string, string>;
 
-function choose(text: string | null, env: Env = {}) {
+function choose(text: string | Buffer | null, env: Env = {}) {
   const file = join(dir, "q.yaml");
   if (text === null) rmSync(file);
   else writeFileSync(file, text);
@@ -145,6 +145,16 @@ test("a configuration that failed to start is retried on every second start", as
   expect(next.config).toMatchObject({ membership: { deadTimeMs: 900 } });
   expect(next.messages).toEqual([expect.stringMatching(/^q.yaml: .* another process listens/)]);
   expect(choose(other.text).config).toMatchObject({ membership: { deadTimeMs: 800 } });
+});
+
+test("falls back after an invalid byte, unless the file is for another cluster", async () => {
+  await startWith(good());
+  const text = good().replace("/key", "/schlüssel");
+  expect(choose(Buffer.from(text, "latin1")).messages).toEqual([
+    expect.stringMatching(/^q.yaml:6: .* save the file as UTF-8$/),
+  ]);
+  const other = Buffer.from(text.replace("cluster: c", "cluster: d"), "latin1");
+  expect(choose(other)).toHaveProperty("refused");
 });
 
 test("falls back if paths.data was changed to an empty directory", async () => {

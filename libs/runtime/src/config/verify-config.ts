@@ -43,7 +43,10 @@ export function verifyConfig(options: VerifyOptions): VerifiedConfig {
   } catch (error) {
     if (!isQuorateError(error)) throw error;
     const problems = [unreadable(options.file, error)];
-    return { problems, reading: null, config: null, text: null, missed: [] };
+    // Despite an invalid byte, the file still says which node and cluster it is for
+    const text = isBadInput(error.cause) ? error.cause.replacedText?.() : undefined;
+    const reading = text === undefined ? null : verifyText({ ...options, text }).reading;
+    return { problems, reading, config: null, text: null, missed: [] };
   }
 }
 

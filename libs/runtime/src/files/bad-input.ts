@@ -5,15 +5,17 @@ export interface BadInput extends Error {
   readonly code: "EFBIG" | "EILSEQ";
   /** The 1-based line of the fault, or null if the fault concerns the whole file. */
   readonly line: number | null;
+  /** Returns the text with U+FFFD for invalid bytes. A function, so that no logger prints it. */
+  readonly replacedText?: () => string;
 }
 
 /** `message` continues a sentence whose subject is the file or line. It never quotes the file. */
 export function badInput(
   code: BadInput["code"],
   message: string,
-  line: number | null = null,
+  where: Pick<BadInput, "line" | "replacedText"> = { line: null },
 ): BadInput {
-  return Object.assign(new Error(message), { code, line });
+  return Object.assign(new Error(message), { code, ...where });
 }
 
 export function isBadInput(error: unknown): error is BadInput {

@@ -27,16 +27,16 @@ export function decodeText(bytes: Buffer, format: TextFormat): string {
   const hasFault = (part: string): boolean => faults.some((fault) => part.includes(fault));
   if (!hasFault(text)) return text;
   for (const value of format.valuesOf(text)) {
-    if (hasFault(value.text)) throw notText(bytes, encoding, value.line);
+    if (hasFault(value.text)) throw notText(bytes, encoding, value.line, text);
   }
   return text;
 }
 
-function notText(bytes: Buffer, encoding: string, line: number): Error {
+function notText(bytes: Buffer, encoding: string, line: number, text: string): Error {
   const start = bytes.toString("hex", 0, 4);
   const [unpacker] = Object.entries(COMPRESSED).find(([, magic]) => start.startsWith(magic)) ?? [];
   if (unpacker !== undefined)
     return badInput("EILSEQ", `is compressed; unpack it with ${unpacker}`);
   const message = `has a byte that is not valid ${encoding} text; save the file as UTF-8`;
-  return badInput("EILSEQ", message, line);
+  return badInput("EILSEQ", message, { line, replacedText: () => text });
 }

@@ -138,6 +138,16 @@ test("checks the initial CIB before the cluster is bootstrapped", async () => {
   ]);
 });
 
+test("exits with 78 for a value that is not UTF-8", async () => {
+  writeFileSync(join(dir, "quorate.yaml"), good().replace("/data", "/däta"), "latin1");
+  expect(await verify(null)).toMatchObject({
+    exit: 78,
+    errors: expect.arrayContaining([
+      "quorate.yaml:7: error: has a byte that is not valid UTF-8 text; save the file as UTF-8",
+    ]),
+  });
+});
+
 test("exits with 66 for a missing file, and reports problems as JSON", async () => {
   expect(await verify(null)).toMatchObject({
     exit: 66,

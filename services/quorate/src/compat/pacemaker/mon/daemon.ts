@@ -1,9 +1,9 @@
 /** `crm_mon --daemonize`, which keeps a status file up to date for the ClusterMon agent. */
-import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { type CliEnvironment, CommandFailure, EXIT, replacePublicFile } from "@quorate/cli";
 import { reasonOf } from "@quorate/core";
 import { sleep } from "@quorate/runtime/timer";
+import { readBytes } from "@quorate/runtime/input";
 import type { ToolContext } from "../tool.ts";
 
 export interface DaemonOptions {
@@ -38,7 +38,7 @@ export async function daemonize(options: DaemonOptions, context: ToolContext): P
 }
 
 async function requireNoDaemon(pidFile: string): Promise<void> {
-  const textOf = (path: string): Promise<string> => readFile(path, "utf8").catch(() => "");
+  const textOf = (path: string): Promise<string> => readBytes(path).then(String, () => "");
   const pid = Number.parseInt(await textOf(pidFile), 10);
   if (!(await textOf(`/proc/${pid}/cmdline`)).includes("crm_mon")) return;
   throw new CommandFailure(EXIT.error, `it is already running as process ${pid} (${pidFile})`);
