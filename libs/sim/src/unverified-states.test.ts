@@ -347,9 +347,9 @@ describe("the target of an interrupted migration", () => {
     site.node("n1").powerOff();
   }
 
-  function expectOneCopy(site) {
+  function expectOneCopy(site, host = "n3") {
     expect(site.within(40_000, () => site.on("app").length > 1)).toBe(false);
-    expect(site.on("app")).toEqual(["n3"]);
+    expect(site.on("app")).toEqual([host]);
     expect(site.offs).not.toContain("n2");
   }
 
@@ -385,7 +385,7 @@ describe("the target of an interrupted migration", () => {
     expect(site.changes(cutAtMs)).toEqual(["start app@n3"]);
   });
 
-  test("stops the guest even if the source has stopped it first", () => {
+  test("keeps the only copy if the source has stopped it first", () => {
     const site = migrating(2_000);
     // A migration that succeeds is completed, and its source stops last
     site.exitCode = ({ task }) => {
@@ -399,7 +399,8 @@ describe("the target of an interrupted migration", () => {
     site.run(1_000);
     expect(site.changes(0)).toContain("stop app@n1");
     site.node("n2").services.start("executor");
-    expectOneCopy(site);
+    // The guest has arrived, and its further migrations fail too
+    expectOneCopy(site, "n2");
   });
 
   test("is probed after a cleanup of the source", () => {
