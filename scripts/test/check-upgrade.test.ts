@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { LOWEST_LEVEL } from "@quorate/core";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
+import { readConfigFile } from "../../libs/runtime/src/config/config.ts";
 import { selectReleases } from "../old-release.mjs";
 import { projectDir } from "../setup.mjs";
 
@@ -123,6 +124,10 @@ test.each(ENCODINGS)("quorate.yaml with $name has invalid lines $lines", ({ byte
   const reported = [...stderr.matchAll(/quorate\.yaml:(\d+) has a byte/g)];
   expect(reported.map(([, line]) => Number(line))).toEqual(lines);
   expect(status, stderr).toBe(lines.length === 0 ? 0 : 1);
+
+  const read = (): string => readConfigFile(join(root, CONFIG));
+  if (lines.length === 0) expect(read).not.toThrow();
+  else expect(read, "the services agree").toThrow("has a byte that is not valid");
 });
 
 test("a stopped node gets a warning about its quorate.yaml", () => {

@@ -53,7 +53,9 @@ describe.runIf(canInstall(LAST_RELEASE))("the last release", { timeout: LIMIT_MS
     const before = await must("node3", STORE_CHECKSUM);
     const start = "timeout 120 /usr/lib/quorate/bin/quorate-policy-engine";
     const { code, stdout, stderr } = await cluster.machine("node3").run(start, LIMIT_MS);
-    expect(`${stdout}${stderr}`).toMatch(/level|format/);
+    expect(`${stdout}${stderr}`).toContain(
+      `is ${FEATURE_LEVEL}, but this version supports up to ${FEATURE_LEVEL - 1}`,
+    );
     expect([0, 124]).not.toContain(code);
     expect(await must("node3", STORE_CHECKSUM)).toBe(before);
 
