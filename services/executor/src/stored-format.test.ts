@@ -1,7 +1,7 @@
 /**
  * Checks that a store written by version 0.1.0 can be read. testdata/stored-0.1.0.tar.gz holds the
  * store of an executor that was killed during a monitor, while a group and one other resource were
- * active.
+ * active. The stored samples have the stores of all releases.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -14,8 +14,9 @@ import {
   type OperationResult,
   createExecutorCore,
 } from "@quorate/executor";
+import { sampleNames, unpackSample } from "@quorate/fixtures/samples/sample-archive";
 import { type Store, openStore } from "@quorate/runtime";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { storedRecords } from "./run-executor-loop.ts";
 
 const BOOT_ID = "458b8a0c-8f63-4947-a25b-2723ce758883";
@@ -38,12 +39,15 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-function start(bootId: string): {
+function start(
+  bootId: string,
+  node = "node1",
+): {
   readonly core: ExecutorCore;
   readonly effects: readonly ExecutorEffect[];
 } {
   const core = createExecutorCore({
-    node: "node1",
+    node,
     bootId,
     session: "later",
     config: { parallelMax: 16, membershipLossMs: 5_000 },
@@ -81,6 +85,21 @@ test("rejects an older authority, even after a reboot", () => {
     expect(claim(core, { term: 1, view: 160 })).toMatchObject({ reason: "stale-authority" });
     expect(claim(core, { term: 1, view: 161 })).toMatchObject({ kind: "claimed" });
   }
+});
+
+test.each(sampleNames())("the executor of the sample %s knows its resource", async (name) => {
+  const { dir, report } = await unpackSample(name);
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  await store.close();
+  store = openStore(join(dir, report.webNode, "data", "executor"));
+  const bootId = JSON.parse(Buffer.from(store.get("life")!).toString()).bootId;
+  const { core } = start(bootId, report.webNode);
+  expect(claim(core, { term: 1, view: 1 })).toMatchObject({ reason: "stale-authority" });
+  const reply = claim(core, { term: 1_000, view: 1_000 });
+  const history = reply?.kind === "claimed" ? reply.history : [];
+  expect(history.map(nameOf)).toContain("web start 0: 0");
+  const started = history.find((result) => nameOf(result) === "web start 0: 0");
+  expect(started?.operation.parameters).toEqual({ greeting: "Grüße & 你好" });
 });
 
 function nameOf({ operation: { resource, task, intervalMs }, rc }: OperationResult): string {

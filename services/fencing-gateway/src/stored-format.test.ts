@@ -1,15 +1,16 @@
 /**
  * Checks that a store written by version 0.1.0 still loads. testdata/stored-0.1.0.tar.gz holds the
  * store of a gateway that made two attempts to power off node3. The first succeeded, and the second
- * failed because the device refused.
+ * failed because the device refused. The stored samples have the stores of all releases.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type FenceRequest, createFencingCore } from "@quorate/fencing-gateway";
+import { sampleNames, unpackSample } from "@quorate/fixtures/samples/sample-archive";
 import { type Store, openStore } from "@quorate/runtime";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { loadFencing, persistFencing } from "./ledger-store.ts";
 
 let folder: string;
@@ -72,6 +73,23 @@ test("answers repeats from the ledger, refuses an older authority and appends ne
     authority: REQUEST.authority,
     ledger: [{ sequence: 1 }, { sequence: 2 }, { fenceId: "new", sequence: 3 }],
   });
+});
+
+test.each(sampleNames())("the gateways of the sample %s have its fencings", async (name) => {
+  const { dir, nodes, report } = await unpackSample(name);
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const ledgers = [];
+  for (const node of nodes) {
+    const stored = openStore(join(dir, node, "data", "fencing"));
+    ledgers.push(...loadFencing(stored).ledger);
+    await stored.close();
+  }
+  expect(report.fencings).not.toEqual([]);
+  for (const { fenceId, target } of report.fencings) {
+    expect(ledgers.filter((entry) => entry.fenceId === fenceId)).toMatchObject([
+      { action: "off", target, devices: ["pdu"], reply: { outcome: "succeeded" } },
+    ]);
+  }
 });
 
 const REQUEST: FenceRequest = {
