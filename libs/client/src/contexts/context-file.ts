@@ -1,6 +1,7 @@
 /** Reads the addresses and credentials of the clusters that the user has logged in to. */
 import { isAbsolute, join } from "node:path";
 import { QuorateError } from "@quorate/core";
+import { readBytes } from "@quorate/runtime/input";
 
 export type EnvironmentVariables = Readonly<Record<string, string | undefined>>;
 
@@ -43,7 +44,6 @@ export function contextFile(env: EnvironmentVariables): string | null {
 export async function readContexts(env: EnvironmentVariables): Promise<ContextList> {
   const file = contextFile(env);
   if (file === null) return NONE;
-  const { readBytes } = await import("@quorate/runtime/input");
   let text: string;
   try {
     text = (await readBytes(file)).toString();
