@@ -28,7 +28,7 @@ export const OUTAGE_EVENTS_LEVEL = 5;
 export const CLEANED_HISTORY_LEVEL = 5;
 export const VIEW_VOTES_LEVEL = 5;
 export const CIB_HISTORY_LEVEL = 5;
-/** From this feature level on, every node applies patches of the configuration (ADR 0038). */
+/** From this feature level on, every node applies patches of the configuration. */
 export const CIB_PATCH_LEVEL = 7;
 /** From this feature level on, the events of changes carry the old and new values. */
 export const CHANGE_DETAILS_LEVEL = 5;
