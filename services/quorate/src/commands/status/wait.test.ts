@@ -1,4 +1,5 @@
 /** Tests the conditions and exit codes of `quorate wait`. */
+import { emptyCib, serializeCib } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
@@ -47,7 +48,7 @@ const environment = fakeCliEnvironment({
 const run = (line: string): Promise<number> => runCli(line.split(" "), environment, "1.2.3");
 
 beforeEach(() => {
-  [answers, errors] = [[], ""];
+  [answers, errors, xml] = [[], "", serializeCib(emptyCib())];
 });
 
 const GONE = new QuorateError("QUORATE_DISCONNECTED", "it has not started");
