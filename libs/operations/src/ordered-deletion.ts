@@ -1,8 +1,8 @@
 /**
  * Decides when resources may be deleted. Pure. The cluster stops a deleted resource in order, but
- * forgets the clone of a primitive that remains. Its instances would stop in any order: a disk under
- * its database, for example, which fails and gets the node fenced. Such resources are disabled
- * first, and the clone is deleted once they have stopped.
+ * forgets the clone of a primitive that remains. Its instances would stop in any order: a disk
+ * under its database, for example, which fails and gets the node fenced. Such resources are
+ * disabled first, and the clone is deleted once they have stopped.
  */
 import {
   type CibOperation,

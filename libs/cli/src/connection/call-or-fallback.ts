@@ -2,9 +2,9 @@ import { isQuorateError } from "@quorate/core";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
 
 /**
- * Lets the node do a piece of work. The command does it itself, with the basic calls, if the node is
- * too busy, if the user may read only a part of the CIB, or if `CIB_file` replaces the cluster. The
- * node checks the user's rights either way.
+ * Lets the node do a piece of work. The command does it itself, with the basic calls, if the node
+ * is too busy, if the user may read only a part of the CIB, or if `CIB_file` replaces the cluster.
+ * The node checks the user's rights either way.
  */
 export async function callOrFallback<T>(
   call: () => Promise<T>,

@@ -6,7 +6,7 @@ import { type Fact, readFacts } from "./node-facts.ts";
 const PLAIN = { firewall: null, selinux: "disabled", isFips: false, hasPerl: true };
 const CLOSED = { zone: "public", ports: ["4222/tcp"], isOpenNow: false, command: "open it" };
 
-/** Returns the rows for a node whose facts arrive as JSON. Null is a node that did not gather them. */
+/** Returns the rows for a node whose facts arrive as JSON. With null, `system` is absent. */
 function rowsOf(change: Partial<Fact<"system">> | null, more: object = {}): readonly string[] {
   const system = change === null ? {} : { family: "rhel", system: { ...PLAIN, ...change } };
   const identity = { node: "a", hostname: "a", version: "", featureLevel: FEATURE_LEVEL, upMs: 1 };

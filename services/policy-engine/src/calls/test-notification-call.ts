@@ -17,7 +17,7 @@ export interface NotifyTestParts {
 const WAIT_MS = 60_000;
 
 /**
- * Creates the handler for test notifications. The caller must first check that the recipient exists.
+ * Creates the handler for test notifications. The caller must check that the recipient exists.
  */
 export function notifyTest(
   parts: NotifyTestParts,
