@@ -384,7 +384,7 @@ export class Engine {
     for (const alarm of staleStore.announce(time, twoNode.peer, idleMs))
       clientRequests.add(alarm.requestId, alarm, nowMs);
     this.#withoutQuorum.reportOutages(time);
-    migration.advance(time);
+    migration.tick(time);
     if (migration.isOperating) this.fenceDrills.tick(time);
     staleOff.tick(nowMs);
     consensus.proposeAgain(observations.leads);

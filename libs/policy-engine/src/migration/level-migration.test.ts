@@ -1,4 +1,5 @@
 /** Tests complete engines on the stores of an old release (docs/adr/0021). */
+import { WATCHDOG_ATTRIBUTE } from "@quorate/cib";
 import { FEATURE_LEVEL, LOWEST_LEVEL } from "@quorate/core";
 import { ACCEPTED_DOCUMENT } from "@quorate/health";
 import { describe, expect, test } from "vitest";
@@ -86,6 +87,38 @@ test("a follower asks a leader of the previous release for the migration", () =>
   expect(proposals).toMatchObject([{ kind: "featureLevel", level: LOWEST_LEVEL }]);
 });
 
+test("a node leaves while an older leader refuses the level, and returns by itself", () => {
+  const cluster = storedAt(8);
+  for (const node of ["n1", "n2"]) cluster.supported.set(node, LOWEST_LEVEL);
+  cluster.start("n1");
+  cluster.start("n2");
+  // The leader only poses as the previous release, so the test refuses in its place
+  let isRefusing = true;
+  const give = cluster.give.bind(cluster);
+  cluster.give = (node, ...inputs) => {
+    const { packet } = inputs[0];
+    const [command] = packet?.kind === "propose" ? packet.data.map(codec.decode) : [];
+    if (command?.kind !== "featureLevel" || !isRefusing) return give(node, ...inputs);
+    replicaOf(cluster, packet.from).requests.set(command.requestId, { message: "n3 is down" });
+  };
+  cluster.run(60);
+  const follower = cluster.leaders[0] === "n1" ? "n2" : "n1";
+  const isLeaving = () => isAskedToLeave(replicaOf(cluster).cib, follower);
+  expect([levels(cluster), isLeaving()]).toEqual([[8, 8], true]);
+  expect(cluster.engines.get(follower).outdatedWhy).toContain("because n3 is down");
+  const disarming = { kind: "attribute", node: follower, name: WATCHDOG_ATTRIBUTE, value: null };
+  cluster.give(follower, {
+    kind: "request",
+    requestId: "d",
+    command: { ...disarming, requestId: "d", atMs: 1 },
+  });
+  cluster.run(2);
+  expect([levels(cluster), cluster.answers.get("d")]).toEqual([[8, 8], "ok"]);
+  isRefusing = false;
+  cluster.run(200);
+  expect([levels(cluster), isLeaving()]).toEqual([[LOWEST_LEVEL, LOWEST_LEVEL], false]);
+});
+
 describe("beside a voter of an outdated release", () => {
   /** The outdated node only poses as one, so it must never lead. */
   function withOutdated(level: number, supported = level): TestCluster {
@@ -108,7 +141,6 @@ describe("beside a voter of an outdated release", () => {
     expect(cluster.effects).toContain("n3 is offered the lead");
     expect(cluster.engines.get(leader).outdatedWhy).toMatch(/n3 .* upgrade to 0.8.0 first/);
     expect(cluster.ask(leader, note("refused"))).toMatch(/upgrade to 0.8.0 first/);
-    expect(isAskedToLeave(replicaOf(cluster).cib, leader)).toBe(true);
     cluster.supported.set("n3", LOWEST_LEVEL);
     cluster.run(200);
     expect(levels(cluster)).toEqual([LOWEST_LEVEL, LOWEST_LEVEL, LOWEST_LEVEL]);
@@ -126,6 +158,19 @@ describe("beside a voter of an outdated release", () => {
     const cluster = withOutdated(2);
     expect([replicaOf(cluster).featureLevel, cluster.claims]).toEqual([2, []]);
     expect(cluster.effects).not.toContain("n3 is offered the lead");
+  });
+
+  test("it is asked to leave if it is still a member, and returns when it is upgraded", () => {
+    const cluster = storedAt(8);
+    cluster.start("n1");
+    cluster.start("n2");
+    while (replicaOf(cluster).featureLevel < LOWEST_LEVEL && cluster.nowMs < 60_000) cluster.run(1);
+    cluster.supported.set("n3", 8);
+    start(cluster, "n3");
+    expect(isAskedToLeave(replicaOf(cluster).cib, "n3")).toBe(true);
+    cluster.supported.clear();
+    start(cluster, "n3");
+    expect(isAskedToLeave(replicaOf(cluster).cib, "n3")).toBe(false);
   });
 
   test("a migrated cluster does not admit it, and does not count its vote", () => {
@@ -160,6 +205,14 @@ describe("two nodes", () => {
     const cluster = storedAt(level, ["n1", "n2"], { kind: "cib", operation });
     start(cluster, "n1");
     expect(cluster.ask("n1", CONFIRM)).toMatch(want);
+  });
+
+  test("an unmigrated node keeps its resources while its peer is away", () => {
+    const cluster = storedAt(8, ["n1", "n2"], { kind: "cib", operation });
+    start(cluster, "n1");
+    cluster.run(300);
+    expect(cluster.effects).toContain("n1 raftStatus");
+    expect(cluster.effects).not.toContain("n1 schedule");
   });
 
   test("`upgrade finish` waits for a peer that has lost its vote", () => {

@@ -3,6 +3,7 @@
  * begins at level 1, so a new cluster passes through here too. Source: docs/adr/0021.
  */
 import {
+  FEATURE_LEVEL,
   LOWEST_LEVEL,
   type LogIndex,
   type MonotonicMs,
@@ -18,7 +19,7 @@ import type { EngineConfig } from "../io/engine-config.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
 import type { StepOutput } from "../io/step-output.ts";
 import type { RecentContacts } from "../liveness/fence-confirmation-guard.ts";
-import { LEAVE_REQUEST, isAskedToLeave } from "../node-state/leave-request.ts";
+import { leaveRequest, leaveWithdrawal } from "./leave-requests.ts";
 import { nextMigrationStep } from "./migration-steps.ts";
 import type { PeerLevels } from "./peer-levels.ts";
 
@@ -37,21 +38,21 @@ export interface LevelMigrationOptions {
 type Request = Extract<Command, { readonly requestId: string }>;
 
 interface SentCommand {
-  /** Names the step, which keeps its name when it is repeated under a new request id. */
-  readonly key: string;
   readonly requestId: string;
   readonly term: number;
-  readonly untilMs: MonotonicMs;
+  readonly atMs: MonotonicMs;
+  readonly pauseMs: number;
 }
 
-/** A command that has had no effect is sent again after this time. */
-const RETRY_MS = 5_000;
+/** A command that has had no effect is sent again. Each refusal costs a log entry. */
+const RETRY_MS = { first: 2_000, max: 60_000 };
 
 export class LevelMigration {
   readonly #options: LevelMigrationOptions;
-  #sent: SentCommand | null = null;
-  /** The state from which the last step was computed, which is slow for a large CIB. */
-  #computedAt: LogIndex = 0;
+  /** The last command for each purpose, which a repetition keeps under a new request id. */
+  readonly #sent = new Map<string, SentCommand>();
+  /** The last step, and the state from which it was computed. That is slow for a large CIB. */
+  #step: { readonly key: string; readonly applied: LogIndex } = { key: "", applied: 0 };
   /** When this node first found the current term committed. */
   #term = { term: 0, sinceMs: 0 };
   #obstacle = "";
@@ -83,30 +84,51 @@ export class LevelMigration {
     );
   }
 
-  /** Call on every tick, and after entries were applied. */
-  advance(time: Time): void {
-    if (this.isOperating) return;
-    const { replica, consensus, observations } = this.#options;
-    const { leader, term } = observations.raft;
-    const outdated = this.outdatedMembers(time.nowMs);
-    // Until then, entries that this node has yet to apply may raise the level
-    const isCurrent = leader !== null && consensus.termAt(replica.applied) === term;
-    if (isCurrent && this.#term.term !== term) this.#term = { term, sinceMs: time.nowMs };
-    if (outdated.length > 0) {
-      this.#setObstacle(outdatedText(outdated));
-      if (isCurrent) this.#leave(time);
-    } else if (isCurrent) {
-      this.#raise(leader, time);
-    } else {
-      this.#setObstacle("");
-    }
+  tick(time: Time): void {
+    if (!this.isOperating) return this.advance(time);
+    const { config, replica, consensus, observations } = this.#options;
+    // A later entry may have an administrator's request to leave
+    if (!this.#isCurrent || consensus.isAheadOf(replica.applied)) return;
+    this.#send("return", leaveWithdrawal(replica, config.node, time.wallMs), time);
+    // An outdated node is still a member if its services were only restarted
+    const outdated = observations.leads ? this.outdatedMembers(time.nowMs) : [];
+    for (const node of outdated) this.#askToLeave(node, time);
   }
 
-  #raise(leader: NodeName, time: Time): void {
-    const { replica, store, observations, levels } = this.#options;
+  /** Call after entries were applied. */
+  advance(time: Time): void {
+    if (this.isOperating) return;
+    const { config, observations } = this.#options;
+    const { term } = observations.raft;
+    const outdated = this.outdatedMembers(time.nowMs);
+    const isCurrent = this.#isCurrent;
+    if (isCurrent && this.#term.term !== term) this.#term = { term, sinceMs: time.nowMs };
+    if (outdated.length > 0) this.#setObstacle(outdatedText(outdated));
+    else if (isCurrent) this.#raise(time);
+    else this.#setObstacle("");
+    // An older DC would send this node resources, whose agents could write nothing
+    if (isCurrent && this.#obstacle !== "" && this.#hasOlderLeader)
+      this.#askToLeave(config.node, time);
+  }
+
+  /** False while entries that this node has yet to apply may raise the level. */
+  get #isCurrent(): boolean {
+    const { replica, consensus, observations } = this.#options;
+    const { leader, term } = observations.raft;
+    return leader !== null && consensus.termAt(replica.applied) === term;
+  }
+
+  get #hasOlderLeader(): boolean {
+    const { observations, levels } = this.#options;
+    const { leader } = observations.raft;
+    return leader !== null && (levels.of(leader) ?? FEATURE_LEVEL) < FEATURE_LEVEL;
+  }
+
+  #raise(time: Time): void {
+    const { replica, store, observations } = this.#options;
     const { foundingLevel = 0 } = store.identity;
     // A leader of this release migrates by itself, and one of the previous release must be asked
-    if (!observations.leads && levels.of(leader) !== LOWEST_LEVEL) return this.#setObstacle("");
+    if (!observations.leads && !this.#hasOlderLeader) return this.#setObstacle("");
     if (foundingLevel > replica.featureLevel) {
       // The nodes have reported their levels at the bootstrap
       if (observations.leads) this.#send("founding", foundingCommand(foundingLevel, time), time);
@@ -114,12 +136,14 @@ export class LevelMigration {
     }
     const obstacle = this.#findObstacle(time.nowMs);
     if (obstacle !== "") return this.#setObstacle(obstacle ?? "");
-    const outcome = this.#sent === null ? null : replica.requests.get(this.#sent.requestId);
+    const last = this.#sent.get(this.#step.key);
+    const outcome = last === undefined ? null : replica.requests.get(last.requestId);
     if (outcome !== undefined) this.#setObstacle(outcome?.message ?? "");
-    if (replica.applied === this.#computedAt && !this.#isRetryDue(time.nowMs)) return;
-    this.#computedAt = replica.applied;
+    if (replica.applied === this.#step.applied && !this.#isDue(this.#step.key, time.nowMs)) return;
     const step = nextMigrationStep(replica, time.wallMs)!;
-    this.#send(step.kind === "document" ? step.name : `level ${step.level}`, step, time);
+    const key = step.kind === "document" ? step.name : `level ${step.level}`;
+    this.#step = { key, applied: replica.applied };
+    this.#send(key, step, time);
   }
 
   /** Returns an empty string if nothing is in the way, and null while that is not known yet. */
@@ -138,32 +162,28 @@ export class LevelMigration {
     return `${start.resource} was deleted while it started on ${start.node}. Reboot ${start.node}`;
   }
 
-  /** An outdated DC would admit this node, and send it resources. `node start` brings it back. */
-  #leave(time: Time): void {
-    const { config, replica } = this.#options;
-    const { node } = config;
-    const isInView = replica.view.members.some((member) => member.node === node);
-    if (!isInView || !this.#isInKnownBoot(node) || isAskedToLeave(replica.cib, node)) return;
-    const head = { atMs: time.wallMs, requestId: `migration-leave-${node}-${replica.applied}` };
-    const value = String(Math.floor(time.wallMs / 1_000));
-    this.#send("leave", { ...head, kind: "attribute", node, name: LEAVE_REQUEST, value }, time);
+  #askToLeave(node: NodeName, time: Time): void {
+    if (!this.#isInKnownBoot(node)) return;
+    this.#send(`leave ${node}`, leaveRequest(this.#options.replica, node, time.wallMs), time);
   }
 
   /** Sends the command to the leader, unless one with the same key has just been sent to it. */
-  #send(key: string, command: Request, { nowMs }: Time): void {
+  #send(key: string, command: Request | null, { nowMs }: Time): void {
     const { config, codec, store, observations, out } = this.#options;
     const { leader, term } = observations.raft;
-    if (key === this.#sent?.key && !this.#isRetryDue(nowMs)) return;
-    this.#sent = { key, requestId: command.requestId, term, untilMs: nowMs + RETRY_MS };
+    if (command === null || !this.#isDue(key, nowMs)) return;
+    const last = this.#sent.get(key);
+    const pauseMs = last?.term === term ? Math.min(2 * last.pauseMs, RETRY_MS.max) : RETRY_MS.first;
+    this.#sent.set(key, { requestId: command.requestId, term, atMs: nowMs, pauseMs });
     const data = [codec.encode(command)];
     if (observations.leads) return out.raft({ kind: "propose", data });
     const head = store.head(store.clusterUuid!, leader!);
     out.send(leader!, { ...head, kind: "propose", from: config.node, data });
   }
 
-  #isRetryDue(nowMs: MonotonicMs): boolean {
-    const sent = this.#sent;
-    return sent?.term !== this.#options.observations.raft.term || nowMs >= sent.untilMs;
+  #isDue(key: string, nowMs: MonotonicMs): boolean {
+    const last = this.#sent.get(key);
+    return last?.term !== this.#options.observations.raft.term || nowMs >= last.atMs + last.pauseMs;
   }
 
   #setObstacle(obstacle: string): void {

@@ -23,9 +23,9 @@ import { type Command, type CommandOutcome, type Replica, cleanupRefusal } from 
 import type { StepOutput } from "../io/step-output.ts";
 import type { Liveness } from "../liveness/liveness.ts";
 import { type RecentContacts, refusedConfirmation } from "../liveness/fence-confirmation-guard.ts";
+import { isPartOfLeaving } from "../migration/leave-requests.ts";
 import type { LevelMigration } from "../migration/level-migration.ts";
 import type { PeerLevels } from "../migration/peer-levels.ts";
-import { LEAVE_REQUEST, SYSTEM_SHUTDOWN } from "../node-state/leave-request.ts";
 import { PendingReads } from "./pending-reads.ts";
 import { withLeavingBoot, withRunningBoots, withoutForeignBoot } from "./cluster-stop-request.ts";
 import { refusalOf } from "./rejection-entry.ts";
@@ -113,10 +113,12 @@ export class ClientRequests {
     this.#requests.add(requestId, command, nowMs);
   }
 
-  /** Until the cluster is migrated, requests wait. An older DC can only let this node leave. */
+  /** Until the cluster is migrated, requests wait, except those with which a node leaves. */
   forwardDue(time: Time): void {
     const { observations, migration } = this.#options;
-    const maySend = (command: Command): boolean => migration.isOperating || isLeaving(command);
+    const maySend = (command: Command): boolean =>
+      (migration.isOperating || isPartOfLeaving(command)) &&
+      this.#unknownToLeader(command) === null;
     this.forward(this.#requests.due(time.nowMs, observations.raft.leader, maySend), time);
   }
 
@@ -230,7 +232,7 @@ export class ClientRequests {
    */
   #checked(command: Command, askedOn: NodeName, time: Time): Command | null {
     const { config, store, levels, replica, migration } = this.#options;
-    if (!migration.isOperating) return null;
+    if (!migration.isOperating && !isPartOfLeaving(command)) return null;
     if (command.kind === "members") return this.#decideMembers(command, time);
     if (command.kind === "featureLevel") {
       if (command.level <= replica.featureLevel) return command;
@@ -312,7 +314,7 @@ export class ClientRequests {
 
   #whyNot(command: Command, time: Time): string | null {
     const { obstacle } = this.#options.migration;
-    if (obstacle !== "" && !isLeaving(command)) return obstacle;
+    if (obstacle !== "" && !isPartOfLeaving(command)) return obstacle;
     return (
       this.#dangerOf(command, this.#options.config.node, time) ?? this.#unknownToLeader(command)
     );
@@ -338,11 +340,6 @@ export class ClientRequests {
     if (role === "leader" || leader === null) return null;
     return command.kind === "featureLevel" ? levels.objection(command.level, [leader]) : null;
   }
-}
-
-function isLeaving(command: Command): boolean {
-  if (command.kind !== "attribute" || (command.value ?? "0") === "0") return false;
-  return command.name === LEAVE_REQUEST || command.name === SYSTEM_SHUTDOWN;
 }
 
 function tooLarge({ kind }: RequestCommand, bytes: number): CommandOutcome["error"] {

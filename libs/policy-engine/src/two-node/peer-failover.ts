@@ -128,8 +128,13 @@ export class PeerFailover {
   isEligible(): boolean {
     const { observations, replica } = this.#context;
     const { report, raft } = observations;
-    if (report === null || raft.hasStaleStore || replica.featureLevel < LOWEST_LEVEL) return false;
+    if (report === null || raft.hasStaleStore) return false;
     return isCaughtUpMember(replica, report) && isCaughtUpMember(this.#logEnd.state, report);
+  }
+
+  /** Like `isEligible`, but false until the cluster is migrated: the node then only waits. */
+  mayAct(): boolean {
+    return this.#context.replica.featureLevel >= LOWEST_LEVEL && this.isEligible();
   }
 
   /** True if this node is eligible, has a device for the peer, and the scheduler does not object. */
@@ -157,7 +162,7 @@ export class PeerFailover {
 
   /** Takes an administrator's word that the peer is off. Returns false if that is not enough. */
   confirm(command: Extract<Command, { kind: "fenceConfirmed" }>, time: Time): boolean {
-    if (!this.isEligible()) return false;
+    if (!this.mayAct()) return false;
     const reason = `powered off according to ${command.by}`;
     const loss = { ...this.#lossOf(command.target, time), reason };
     if (this.#phase.kind === "fencing") this.#phase.fencing.cancel();
@@ -221,7 +226,7 @@ export class PeerFailover {
   }
 
   #hasMeans(peer: NodeName): boolean {
-    return this.isEligible() && this.#tacticsFor(peer).plan.length > 0;
+    return this.mayAct() && this.#tacticsFor(peer).plan.length > 0;
   }
 
   #countDown({ record: { node: peer }, delay }: Wait, time: Time): void {

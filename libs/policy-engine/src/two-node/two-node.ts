@@ -69,7 +69,7 @@ export class TwoNodeMode {
 
   /** The state after the whole log if this node may restart resources in place, otherwise null. */
   stateForRestarts(): Replica | null {
-    return this.#holdsEveryEntry ? this.#logEnd.state : null;
+    return this.otherVoter !== null && this.peerFailover.mayAct() ? this.#logEnd.state : null;
   }
 
   get #holdsEveryEntry(): boolean {
@@ -92,7 +92,7 @@ export class TwoNodeMode {
       isWorking,
       hasStaleStore: raft.hasStaleStore,
       areBothMarked: isMarked(config.node) && isMarked(peer),
-      isEligible: !isWorking && this.peerFailover.isEligible(),
+      isEligible: !isWorking && this.peerFailover.mayAct(),
       canFence: !isWorking && this.peerFailover.canFence(peer),
       drillNote: isWorking ? null : drillNote(this.#logEnd.state, { node: config.node, peer }),
       hasRival: this.#rivals.isRecent(peer, tickedAtMs),
