@@ -207,7 +207,7 @@ test.each([
   { text: "500ms", want: 500 },
   { text: "1500us", want: 2 },
   { text: "2min", want: 120_000 },
-  { text: "10seconds", want: 10_000 },
+  { text: "10seconds", want: null },
   { text: " 1 h\n", want: 3_600_000 },
   { text: "", want: null },
   { text: "5 days", want: null },

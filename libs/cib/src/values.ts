@@ -100,10 +100,12 @@ export function parseTimeMs(text: string | null): number | null {
 
 /**
  * Like `parseTimeMs`, but keeps the fraction of `1.5s`, rounded to milliseconds. For the parameters
- * of fence devices, where a delay of `0.5` must not become no delay.
+ * of fence devices, where a delay of `0.5` must not become no delay. The spellings must not differ
+ * between releases: two nodes that disagree about a delay can fence each other.
  */
 export function parseFractionalTimeMs(text: string): number | null {
-  const time = splitTime(text.trim());
+  const isExact = /^\d+(\.\d+)?\s*(s|sec|ms|msec|us|usec|m|min|h|hr)?$/i.test(text.trim());
+  const time = isExact ? splitTime(text.trim()) : null;
   if (time === null) return null;
   return Math.round(Number(time.whole + time.fraction) * (Number(time.unitUs) / 1000));
 }

@@ -26,6 +26,8 @@ report() {
 }
 
 withdraw() {
+  # 0.8.0 also writes this attribute, and reads it for a server that has no report
+  private_attribute "lsn_location-$sync_id" --delete
   private_attribute "$REPORT" --delete
   sync_end_wait
 }

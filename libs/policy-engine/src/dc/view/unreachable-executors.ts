@@ -61,7 +61,7 @@ export function bridgesTo(
 ): readonly PeerReport[] {
   const { heardBy } = unreached;
   const hasPath = ({ node, state, mutual }: PeerReport): boolean =>
-    state === "alive" && mutual && heardBy.includes(node);
+    state === "alive" && mutual && (heardBy.length === 0 || heardBy.includes(node));
   return peers
     .filter(({ node }) => node !== unreached.node && !unreached.suspectedBy.includes(node))
     .filter(
