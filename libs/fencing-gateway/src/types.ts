@@ -80,6 +80,11 @@ export interface FenceRequest {
    */
   readonly isWithdrawal?: true;
   /**
+   * For `status`: also find out whether the login may switch the target. That takes time, so a
+   * request that a failover waits for must not ask for it.
+   */
+  readonly checksPermission?: true;
+  /**
    * By device id: for how much longer an "off" may date from before the cluster's own `on`. See
    * stale-off.ts.
    */
@@ -110,6 +115,8 @@ export interface FenceReply {
   readonly isNotCovered?: true;
   /** For a successful `status` of an SBD device. */
   readonly sbd?: SbdStatus;
+  /** The answer to `checksPermission`. Absent if the device cannot show it. */
+  readonly maySwitch?: boolean;
   readonly elapsedMs: number;
 }
 

@@ -1121,6 +1121,13 @@ export const OF_VIEW = {
     command: "quorate fence rehearse",
     accept: "possible",
   },
+  "fence-permission-unchecked": {
+    severity: "info",
+    summary: "The fence devices of {nodes} answer, but cannot show that their login may switch",
+    remedy: "To prove it, run `{command}`",
+    command: "quorate drill",
+    legacy: "none",
+  },
   "replication/unchecked": {
     severity: "info",
     summary: "The replication of {id} on {node} is not checked: {cause}",

@@ -32,6 +32,7 @@ export { configurationFindings } from "./rules/configuration.ts";
 export {
   fencingSetupFindings,
   overdueCheckFindings,
+  uncheckedPermissionFindings,
   pendingFencingFindings,
   targetFinding,
 } from "./rules/fencing.ts";

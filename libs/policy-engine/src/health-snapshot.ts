@@ -19,6 +19,7 @@ import {
   machineFindings,
   memberFindings,
   overdueCheckFindings,
+  uncheckedPermissionFindings,
   pendingFencingFindings,
   quorumFindings,
   replicationFindings,
@@ -30,6 +31,7 @@ import { anotherMachineText } from "./consensus/peer-store-id-tracker.ts";
 import { staleStoreText } from "./consensus/stale-store.ts";
 import type { Engine } from "./engine.ts";
 import type { Outlook } from "./explain/local-status-view.ts";
+import { drillResults } from "./fence-state/drill-results.ts";
 import { secondsText } from "./liveness/format-seconds.ts";
 import { lostFencingFindings } from "./migration/lost-fencing.ts";
 import { clusterFindings, fenceTargets } from "./problems/cluster-findings.ts";
@@ -125,7 +127,10 @@ function* runningFindings(snapshot: StatusSnapshot): Iterable<Finding> {
   });
   yield* clusterFindings(replica, wallMs);
   yield* replicationFindings(recordedCopies(replica).filter(({ state }) => state === "unchecked"));
-  yield* overdueCheckFindings(fenceTargets(replica), replica, { intervalMs, wallMs });
+  const targets = fenceTargets(replica);
+  yield* overdueCheckFindings(targets, replica, { intervalMs, wallMs });
+  const drilled = drillResults(replica).fencings.map(({ node }) => node);
+  yield* uncheckedPermissionFindings(targets, drilled);
   for (const pause of waitingRestarts(replica, wallMs))
     yield finding("restart-pause", {
       node: pause.node,

@@ -16,22 +16,26 @@ export interface DeviceCheckRecord {
   readonly failedSinceMs: WallMs | null;
   /** The reason for the failure. */
   readonly detail: string;
+  /** Set if the last check succeeded, but could not show that the login may switch. */
+  readonly isStatusOnly?: true;
 }
 
 const DETAIL_MAX = 300;
-const WRITTEN = /^(?:proven=(\d{1,12}))? ?(?:failed=(\d{1,12})(?: (.*))?)?$/s;
+const WRITTEN = /^(?:proven=(\d{1,12}))?( status-only)? ?(?:failed=(\d{1,12})(?: (.*))?)?$/s;
 
 /**
  * Formats the attribute value: `proven=1766205000`, followed by `failed=1766208600 pdu: no answer`
- * while checks fail.
+ * while checks fail, or by `status-only`.
  */
 export function formatDeviceCheck({
   provenAtMs,
   failedSinceMs,
   detail,
+  isStatusOnly,
 }: DeviceCheckRecord): string {
   const proven = provenAtMs === null ? [] : [`proven=${Math.floor(provenAtMs / 1_000)}`];
-  if (failedSinceMs === null) return proven.join("");
+  if (failedSinceMs === null)
+    return [...proven, ...(isStatusOnly ? ["status-only"] : [])].join(" ");
   const summary = detail.replaceAll(/\s+/g, " ").slice(0, DETAIL_MAX);
   return [...proven, `failed=${Math.floor(failedSinceMs / 1_000)}`, summary].join(" ").trimEnd();
 }
@@ -39,9 +43,10 @@ export function formatDeviceCheck({
 /** Parses the attribute value. Returns null if it is missing or invalid. */
 export function parseDeviceCheck(text: string | null | undefined): DeviceCheckRecord | null {
   const match = WRITTEN.exec(text ?? "");
-  const [, proven, failed, detail = ""] = match ?? [];
+  const [, proven, statusOnly, failed, detail = ""] = match ?? [];
   if (proven === undefined && failed === undefined) return null;
   const timeOf = (seconds: string | undefined): WallMs | null =>
     seconds === undefined ? null : Number(seconds) * 1_000;
-  return { provenAtMs: timeOf(proven), failedSinceMs: timeOf(failed), detail };
+  const record = { provenAtMs: timeOf(proven), failedSinceMs: timeOf(failed), detail };
+  return statusOnly === undefined ? record : { ...record, isStatusOnly: true };
 }

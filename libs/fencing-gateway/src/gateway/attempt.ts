@@ -218,6 +218,8 @@ export function startRun(
     phase.next === "identify" &&
     !isList &&
     (progress.hasNoList || !namesNode(progress.device, request.target!));
+  const checksPermission =
+    request.checksPermission === true && request.action === "status" && phase.next === "command";
   const run: DeviceRun = {
     device: progress.device,
     action: asked.action,
@@ -225,6 +227,7 @@ export function startRun(
     target: isList ? null : request.target,
     plug,
     ...(mustKnow ? { identifies: true } : {}),
+    ...(checksPermission ? { checksPermission } : {}),
     ...(phase.next === "identify" && request.action === "on" ? { precedesOn: true } : {}),
     ...(isList && request.target !== null
       ? { sought: nameAt(progress.device, request.target) }
@@ -443,6 +446,7 @@ function finishCommand(
     targets: result.kind === "done" ? result.targets : [],
     declared: result.kind === "done" ? (result.declared ?? null) : null,
     sbd: result.kind === "done" ? result.sbd : undefined,
+    maySwitch: result.kind === "done" ? result.maySwitch : undefined,
     powered: result.kind === "done" && asksPower ? result.powered : before.powered,
   };
   const pauseMs = busyPauseMs(result);
@@ -659,6 +663,7 @@ function finish(
     targets: request.action === "list" && outcome === "succeeded" ? (last?.targets ?? []) : [],
     ...(declared === null ? {} : { declared }),
     ...(confirming?.sbd && { sbd: confirming.sbd }),
+    ...(confirming?.maySwitch === undefined ? {} : { maySwitch: confirming.maySwitch }),
     ...(isNotCovered && past.length > 0 ? { isNotCovered } : {}),
     elapsedMs: nowMs - attempt.startedMs,
   };

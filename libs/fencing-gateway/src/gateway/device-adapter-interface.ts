@@ -23,6 +23,8 @@ export interface DeviceRun {
   readonly identifies?: true;
   /** Set if this call only finds the plug for an unfencing. Nothing relies on its "off". */
   readonly precedesOn?: true;
+  /** For `status`: also find out, without switching, whether the login may switch the plug. */
+  readonly checksPermission?: true;
   /** For `list`: the target's name, which is expected in the device's answer. */
   readonly sought?: string;
   /** The adapter must answer within this time, with `unknown` if the device has not responded. */
@@ -44,6 +46,8 @@ export type DeviceResult =
       /** For `metadata`. Absent if the agent printed no usable metadata. */
       readonly declared?: DeclaredActions;
       readonly sbd?: SbdStatus;
+      /** The answer to `checksPermission`. Absent if the device cannot show it. */
+      readonly maySwitch?: boolean;
       readonly detail: string;
     }
   /** The action definitely did not happen: it was refused, is unsupported, or was never sent. */

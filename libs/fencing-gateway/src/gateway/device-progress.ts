@@ -62,6 +62,7 @@ export interface DeviceProgress {
   readonly targets: readonly string[];
   readonly declared: DeclaredActions | null;
   readonly sbd?: SbdStatus | undefined;
+  readonly maySwitch?: boolean | undefined;
   /** True if the device answered that it does not control the target. */
   readonly isNotCovered: boolean;
   /** Human-readable result of the last check whether the device can fence the target. */

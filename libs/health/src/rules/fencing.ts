@@ -141,3 +141,14 @@ function ageText(ms: number): string {
   const minutes = Math.max(0, Math.round(ms / 60_000));
   return minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`;
 }
+
+/** `drilled` lists the nodes that a drill has switched off with their present devices. */
+export function* uncheckedPermissionFindings(
+  targets: readonly FenceTarget[],
+  drilled: readonly NodeName[],
+): Iterable<Finding> {
+  const nodes = targets
+    .filter(({ node, check }) => check?.isStatusOnly === true && !drilled.includes(node))
+    .map(({ node }) => node);
+  if (nodes.length > 0) yield finding("fence-permission-unchecked", { nodes: nodes.join(", ") });
+}

@@ -1,5 +1,5 @@
 /** The log entries that record the result of checking the fence devices of one node. */
-import type { NodeName } from "@quorate/core";
+import { type NodeName, STATUS_ONLY_LEVEL } from "@quorate/core";
 import {
   type FenceDevice,
   type FenceLevel,
@@ -9,7 +9,7 @@ import {
   formatDeviceCheck,
   switchingLevels,
 } from "@quorate/fencing-gateway";
-import { type Command, ownAlarm } from "@quorate/replica";
+import { type Command, type Replica, ownAlarm } from "@quorate/replica";
 import type { DeviceCheckResult } from "./fence-test.ts";
 
 type CommandOf<K extends Command["kind"]> = Extract<Command, { readonly kind: K }>;
@@ -42,8 +42,11 @@ export function isPlanProven(
 export function provenChanges(
   { node, before, results }: CheckedNode,
   atMs: number,
+  { featureLevel }: Pick<Replica, "featureLevel">,
 ): readonly DeviceCheckCommand[] {
-  const attribute = attributeOf(node, { provenAtMs: atMs, failedSinceMs: null, detail: "" }, atMs);
+  const isStatusOnly = featureLevel >= STATUS_ONLY_LEVEL && results.some((one) => one.isStatusOnly);
+  const record = { provenAtMs: atMs, failedSinceMs: null, detail: "" };
+  const attribute = attributeOf(node, isStatusOnly ? { ...record, isStatusOnly } : record, atMs);
   if ((before?.failedSinceMs ?? null) === null) return [attribute];
   const message = `${node} can be fenced again: ${resultsText(results, true)}`;
   const head = {

@@ -1,5 +1,5 @@
 import { parseCib } from "@quorate/cib";
-import { overdueCheckFindings, targetFinding } from "@quorate/health";
+import { overdueCheckFindings, targetFinding, uncheckedPermissionFindings } from "@quorate/health";
 import { expect, test } from "vitest";
 import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
 import { DeviceCheckSchedule, lastDeviceCheck } from "./check-schedule.ts";
@@ -33,6 +33,8 @@ class Harness {
   readonly written: Command[] = [];
   /** Devices that do not answer. */
   readonly broken = new Set<string>();
+  /** Added to every result. */
+  marks: { readonly isStatusOnly?: true } = {};
   nowMs = 0;
   #watch = new DeviceCheckSchedule({ intervalMs: INTERVAL });
 
@@ -61,7 +63,7 @@ class Harness {
       const isProven = !this.broken.has(step.device.id);
       this.asked.push(`${node} ${step.device.id} at ${this.nowMs / 1_000}`);
       const detail = isProven ? "power on" : "no answer";
-      const result = { node, device: step.device.id, gateway, isProven, detail };
+      const result = { node, device: step.device.id, gateway, isProven, detail, ...this.marks };
       for (const change of this.#watch.onResult(this.replica, result, time)) {
         const command = { ...change, requestId: `r${this.written.length}` };
         this.written.push(command);
@@ -101,6 +103,23 @@ test("every node is checked soon after the election, then once per interval, sta
   expect(harness.events).toEqual([]);
   expect(harness.warnings()).toEqual([]);
 });
+
+test.each([
+  { featureLevel: 9, drilled: [], want: [] },
+  { featureLevel: 10, drilled: [], want: ["a, b, c"] },
+  { featureLevel: 10, drilled: ["a", "c"], want: ["b"] },
+])(
+  "an unchecked permission to switch at level $featureLevel, drilled $drilled: $want",
+  ({ featureLevel, drilled, want }) => {
+    const harness = new Harness();
+    harness.replica.featureLevel = featureLevel;
+    harness.marks = { isStatusOnly: true };
+    harness.run(MINUTE);
+    expect(lastDeviceCheck(harness.replica, "b")?.provenAtMs).toBe(WALL + 12_000);
+    const found = [...uncheckedPermissionFindings(fenceTargets(harness.replica), drilled)];
+    expect(found.map(({ text }) => /devices of (.*) answer/.exec(text)?.[1])).toEqual(want);
+  },
+);
 
 test("a new DC checks all nodes again, but does not rewrite fresh results", () => {
   const harness = new Harness();

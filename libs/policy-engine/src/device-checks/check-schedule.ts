@@ -155,7 +155,7 @@ export class DeviceCheckSchedule {
     if (isPlanProven(plan, results)) {
       this.#failures.delete(node);
       this.#dueMs.set(node, time.nowMs + this.#turnMs(replica, node));
-      return this.#recordSuccess({ node, before, results }, time);
+      return this.#recordSuccess(replica, { node, before, results }, time);
     }
     const count = (this.#failures.get(node) ?? 0) + 1;
     this.#failures.set(node, count);
@@ -178,6 +178,7 @@ export class DeviceCheckSchedule {
   }
 
   #recordSuccess(
+    replica: Replica,
     { node, before, results }: CheckedNode,
     { wallMs: atMs }: Time,
   ): readonly DeviceCheckCommand[] {
@@ -185,7 +186,7 @@ export class DeviceCheckSchedule {
     const ageMs = atMs - (before?.provenAtMs ?? Number.NEGATIVE_INFINITY);
     // Do not rewrite a recent result, since every write adds a log entry
     if (!hasFailed && ageMs >= 0 && ageMs < this.#intervalMs / 2) return [];
-    return provenChanges({ node, before, results }, atMs);
+    return provenChanges({ node, before, results }, atMs, replica);
   }
 
   #haveDevicesChanged({ cib }: Replica): boolean {

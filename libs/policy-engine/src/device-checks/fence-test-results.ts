@@ -51,7 +51,7 @@ function nodeChanges(
   const plan = fencePlan(planQuery(replica, node));
   const checked = { node, before, results };
   if (isPlanProven(plan, results)) {
-    return results.some(({ isProven }) => isProven) ? provenChanges(checked, atMs) : [];
+    return results.some(({ isProven }) => isProven) ? provenChanges(checked, atMs, replica) : [];
   }
   const unasked = plan
     .flat(2)

@@ -2,6 +2,7 @@ import { parseCib } from "@quorate/cib";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import { expect, test } from "vitest";
 import { judgeFenceTest, planFenceTest } from "./fence-test.ts";
+import { statusRequest } from "./status-request.ts";
 import { type Replica, createReplica } from "@quorate/replica";
 
 const device = (id: string, hosts: string): string =>
@@ -65,6 +66,7 @@ test.each([
       powered,
       device: "one",
       detail: "said",
+      maySwitch: true,
       targets: [],
       elapsedMs: 1,
     };
@@ -72,6 +74,28 @@ test.each([
     expect(`${isProven ? "proven" : "open"}: ${detail}`).toBe(want);
   },
 );
+
+test.each([
+  { given: { maySwitch: true }, want: { isProven: true, detail: "power on" } },
+  {
+    given: { maySwitch: false },
+    want: { isProven: false, detail: "the login may not switch: said" },
+  },
+  {
+    given: {},
+    want: {
+      isProven: true,
+      detail: "power on; the permission to switch is not checked",
+      isStatusOnly: true,
+    },
+  },
+])("a check tests the permission to switch: $want.detail", ({ given, want }) => {
+  const [step] = planFenceTest(cluster(device("one", "b")), null).steps;
+  expect(statusRequest(step!, "f").checksPermission).toBe(true);
+  const reply = { outcome: "succeeded", powered: true, detail: "said", ...given } as FenceReply;
+  const about = { node: "b", device: "one", gateway: "a" };
+  expect(judgeFenceTest(step!, reply, true)).toEqual({ ...about, ...want });
+});
 
 test.each([
   { isIsolated: true, want: /^proven: access off, because b is fenced$/ },

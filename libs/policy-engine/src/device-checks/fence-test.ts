@@ -42,6 +42,8 @@ export interface DeviceCheckResult extends FenceCheckResult {
   readonly gateway: NodeName | null;
   /** Set if an optional device answered that it does not control the node. */
   readonly isUncovered?: true;
+  /** Set if the check passed, but the device could not show that the login may switch. */
+  readonly isStatusOnly?: true;
 }
 
 export interface FenceTestPlan {
@@ -141,7 +143,7 @@ export function judgeFenceTest(
   if (isSbd(device)) return { ...about, isProven: true, detail, ...sbd };
   const isolates = describeDevice(device).effect === "isolates";
   const power = `${isolates ? "access" : "power"} ${powered ? "on" : "off"}`;
-  if (powered || !isAlive) return { ...about, isProven: true, detail: power };
+  if (powered || !isAlive) return { ...about, ...judgePermission(power, reply) };
   if (isolates && isFenced === true) {
     return { ...about, isProven: true, detail: `${power}, because ${node} is fenced` };
   }
@@ -149,4 +151,15 @@ export function judgeFenceTest(
   const cause = `${unfenced}the device controls a different machine`;
   const wrong = `${power}, but ${node} is running: ${cause}`;
   return { ...about, isProven: false, detail: wrong };
+}
+
+function judgePermission(
+  power: string,
+  { maySwitch, detail }: FenceReply,
+): Pick<DeviceCheckResult, "isProven" | "detail" | "isStatusOnly"> {
+  if (maySwitch === true) return { isProven: true, detail: power };
+  if (maySwitch === false)
+    return { isProven: false, detail: `the login may not switch: ${detail}` };
+  const unchecked = `${power}; the permission to switch is not checked`;
+  return { isProven: true, detail: unchecked, isStatusOnly: true };
 }

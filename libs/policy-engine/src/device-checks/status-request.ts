@@ -25,6 +25,7 @@ export function statusRequest({ target, device }: FenceTestStep, fenceId: string
     devices: [device],
     // The check of a dead device would otherwise hold up every fencing level of its node
     isAdvisory: true,
+    checksPermission: true,
     ...requestTimes([device], { action: "status", target, deviceTimeoutMs: TIMEOUT_MS }),
   };
 }

@@ -85,7 +85,9 @@ export function fenceReadiness(node: NodeName, question: Question): FenceReadine
   }
   const check = lastDeviceCheck({ cib }, node);
   const atMs = check?.failedSinceMs === null ? check.provenAtMs : null;
-  return { blockers, evidence: { state: atMs === null ? "unchecked" : "reachable", atMs } };
+  const state = atMs === null ? "unchecked" : "reachable";
+  const limit = check?.isStatusOnly === true ? { isStatusOnly: true } : {};
+  return { blockers, evidence: { state, atMs, ...limit } };
 }
 
 type Words = Pick<Blocker, "cause" | "remedy">;

@@ -105,6 +105,8 @@ export interface FenceEvidence {
   /** `reachable`: the device answered a status query. `proven`: a drill switched the node off. */
   readonly state: (typeof FENCE_STATES)[number];
   readonly atMs: WallMs | null;
+  /** Set if a `reachable` device could not show that the login may switch. */
+  readonly isStatusOnly?: boolean;
 }
 
 export interface NotChecked {

@@ -405,6 +405,12 @@ test("the evidence of a failover is that of its weakest part", () => {
   expect(of(drilled({ starts, fencings }))).toEqual(["drilled", 7, "proven"]);
 });
 
+test("the evidence says that a check could not show the permission to switch", () => {
+  const attributes = { n1: { "fencing-proof": "proven=5 status-only" } };
+  const want = { state: "reachable", atMs: 5_000, isStatusOnly: true };
+  expect(lossOfN1({ attributes }, {}).fencing).toEqual(want);
+});
+
 test("a node is proven only if every plug that could be tried has passed a drill", () => {
   const bmc = `<primitive id="bmc" class="stonith" type="fence_any">${pairs("instance_attributes", "b", { pcmk_host_list: "n1" })}</primitive>`;
   const stateAfter = (...ids: string[]): unknown => {

@@ -102,6 +102,7 @@ export function fenceRequestToProto(request: FenceRequest): FenceRequestProto {
     condition: request.isCondition === true,
     cancellation: request.isCancellation === true,
     withdrawal: request.isWithdrawal === true,
+    checksPermission: request.checksPermission === true,
     staleOffMs: mapToProto(request.staleOffMs ?? {}),
   };
 }
@@ -124,6 +125,7 @@ export function fenceRequestFromProto(proto: FenceRequestProto): FenceRequest {
     ...(proto.condition ? { isCondition: true } : {}),
     ...(proto.cancellation ? { isCancellation: true } : {}),
     ...(proto.withdrawal ? { isWithdrawal: true } : {}),
+    ...(proto.checksPermission ? { checksPermission: true } : {}),
     ...(proto.staleOffMs.size > 0 ? { staleOffMs: mapFromProto(proto.staleOffMs) } : {}),
   };
 }
@@ -174,6 +176,7 @@ export function fenceReplyToProto(reply: FenceReply): FenceResponseProto {
         : { actions: declared.actions, onAutomatic: declared.isOnAutomatic },
     notCovered: reply.isNotCovered === true,
     sbd: reply.sbd ?? null,
+    maySwitch: reply.maySwitch ?? null,
   };
 }
 
@@ -192,5 +195,6 @@ export function fenceReplyFromProto(proto: FenceResponseProto): FenceReply {
       : { declared: { actions: declared.actions, isOnAutomatic: declared.onAutomatic } }),
     ...(proto.notCovered ? { isNotCovered: true } : {}),
     ...(proto.sbd && { sbd: proto.sbd }),
+    ...(typeof proto.maySwitch === "boolean" ? { maySwitch: proto.maySwitch } : {}),
   };
 }

@@ -79,6 +79,10 @@ export function readinessFromProto(proto: ReadinessResponseProto): Readiness {
   };
 }
 
-function fenceEvidenceOf({ state, atMs }: FenceEvidenceProto): FenceEvidence {
-  return { state: FENCE_STATES.find((one) => one === state) ?? "unchecked", atMs: atMs ?? null };
+function fenceEvidenceOf({ state, atMs, isStatusOnly }: FenceEvidenceProto): FenceEvidence {
+  return {
+    state: FENCE_STATES.find((one) => one === state) ?? "unchecked",
+    atMs: atMs ?? null,
+    ...(isStatusOnly === true ? { isStatusOnly } : {}),
+  };
 }

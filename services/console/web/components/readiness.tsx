@@ -75,6 +75,7 @@ function Row({ node, verdict, evidence, fencing, moves, maxMs, obstacles }: Node
         {fencing && (
           <p>
             Fencing <Age label={fencing.state} atMs={fencing.atMs} />
+            {fencing.isStatusOnly === true && " (permission to switch not checked)"}
           </p>
         )}
         {moves.map(({ resource, to, evidence: { level, atMs }, isNeedless }) => (

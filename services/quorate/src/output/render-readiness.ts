@@ -171,9 +171,10 @@ function basisText({ moves, fencing }: NodeReadiness, nowMs: number): string {
   return parts.join("; ") || "simulated";
 }
 
-function fencingText({ state, atMs }: FenceEvidence, nowMs: number): string {
+function fencingText({ state, atMs, isStatusOnly }: FenceEvidence, nowMs: number): string {
   if (state === "unchecked" || atMs === null) return "fence device not checked";
-  return `fence device ${state} ${ageText(nowMs - atMs)}`;
+  const limit = isStatusOnly === true ? " (permission to switch not checked)" : "";
+  return `fence device ${state} ${ageText(nowMs - atMs)}${limit}`;
 }
 
 function evidenceText({ level, atMs }: Evidence, nowMs: number): string {
