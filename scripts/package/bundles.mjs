@@ -23,6 +23,7 @@ export const SERVICE_ENTRIES = {
   "worker-thread": "services/membership/src/worker-thread.ts",
   "scheduler-thread": "services/policy-engine/src/scheduler/scheduler-thread.ts",
   "analysis-thread": "services/policy-engine/src/analysis/analysis-thread.ts",
+  "ssh-thread": "services/fencing-gateway/src/ssh/ssh-thread.ts",
   "tool-thread": "services/quorate/src/compat/pacemaker/tool-thread.ts",
   console: "services/console/src/main.ts",
 };

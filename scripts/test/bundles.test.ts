@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { NODE_EXIT_FLAGS } from "@quorate/fixtures/installation";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { SERVICE_ENTRIES, writeServiceBundle } from "../package/bundles.mjs";
@@ -16,10 +16,14 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /** Bundles main.js, which is one of `files`, and returns what the bundle prints. */
-async function outputOf(files: Readonly<Record<string, string>>): Promise<string> {
+async function outputOf(
+  files: Readonly<Record<string, string>>,
+  projectDir: string = dir,
+): Promise<string> {
   writeFileSync(join(dir, "package.json"), '{ "type": "module" }');
   for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text);
-  await writeServiceBundle({ projectDir: dir, dist: join(dir, "dist") }, "service", "main.js");
+  const entry = `./${relative(projectDir, join(dir, "main.js"))}`;
+  await writeServiceBundle({ projectDir, dist: join(dir, "dist") }, "service", entry);
   const args = [...NODE_EXIT_FLAGS, join(dir, "dist/service.js")];
   return execFileSync(process.execPath, args, { encoding: "utf8", timeout: 60_000 }).trim();
 }
@@ -64,19 +68,20 @@ test.each([
   expect(startup?.code).toContain("//! libs/runtime/src/rpc/rpc-client.ts\n");
 });
 
-test("the bundled SSH library connects, although it uses __dirname", async () => {
-  const output = await outputOf({
-    "main.js": `import { generateKeyPairSync } from "node:crypto";
-      const { default: ssh2 } = await import(${JSON.stringify(join(PROJECT, "node_modules/ssh2"))});
-      const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
-      const hostKeys = [privateKey.export({ type: "pkcs1", format: "pem" })];
-      const server = new ssh2.Server({ hostKeys }, (peer) =>
-        peer.on("authentication", (attempt) => attempt.accept()));
-      await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
-      const target = { host: "127.0.0.1", port: server.address().port, username: "apc" };
-      await new Promise((resolve) => new ssh2.Client().on("ready", resolve).connect(target));
-      console.log("ready");
+test("a bundle starts the SSH thread, whose library uses __dirname", async () => {
+  const directories = { projectDir: PROJECT, dist: join(dir, "dist") };
+  await writeServiceBundle(directories, "ssh-thread", SERVICE_ENTRIES["ssh-thread"]);
+  const pathOf = (file: string): string => JSON.stringify(join(PROJECT, file));
+  const files = {
+    "main.js": `import { startMenuServer } from ${pathOf("libs/fixtures/src/pdu-ssh-server.ts")};
+      import { openTerminal } from ${pathOf("services/fencing-gateway/src/ssh/ssh-terminal.ts")};
+      import { SshThreads } from ${pathOf("services/fencing-gateway/src/ssh/ssh-threads.ts")};
+      const login = { user: "apc", password: "apc" };
+      const { port } = await startMenuServer({ ...login, faultOf: () => "noise" });
+      const target = { host: "127.0.0.1", port, ...login, keyFile: null, hostKey: null };
+      const terminal = await openTerminal(target, { threads: new SshThreads(), withinMs: 50_000 });
+      console.log((await terminal.read((screen) => screen.endsWith("> "))).slice(-2));
       process.exit();`,
-  });
-  expect(output).toBe("ready");
+  };
+  expect(await outputOf(files, PROJECT)).toBe(">");
 });

@@ -8,6 +8,7 @@ import { Timer } from "@quorate/runtime/timer";
 import { outletsOf } from "../apc/apc-outlets.ts";
 import { ABORTED, type DeviceAdapter, type SecretScript, isAborted } from "../device-adapter.ts";
 import { LoginFailed, type SshTarget, type Terminal, openTerminal } from "./ssh-terminal.ts";
+import { SshThreads } from "./ssh-threads.ts";
 
 export type Dialogue = (
   terminal: Terminal,
@@ -24,6 +25,7 @@ export function createSshDevice(
   options: { readonly secretScript: SecretScript },
 ): DeviceAdapter {
   const running = new Set<() => void>();
+  const threads = new SshThreads();
   return {
     async run(run, signal) {
       if (outletsOf(run) === null) return { kind: "failed", detail: "missing or invalid plug" };
@@ -31,12 +33,13 @@ export function createSshDevice(
       const target = await readTarget(run.device.parameters, readSecret);
       if (isAborted(signal)) return ABORTED;
       if (!target.ok) return { kind: "failed", detail: target.error };
-      const session = { run, target: target.value, signal };
+      const session = { run, target: target.value, signal, threads };
       const result = await bounded(run, (hold) => runSession(drive, { ...session, hold }), running);
       return isAborted(signal) ? ABORTED : result;
     },
     close: () => {
       for (const stop of running) stop();
+      threads.close();
     },
   };
 }
@@ -45,6 +48,7 @@ interface SessionOptions {
   readonly run: DeviceRun;
   readonly target: SshTarget;
   readonly signal: AbortSignal | undefined;
+  readonly threads: SshThreads;
   readonly hold: (terminal: Terminal) => void;
 }
 
@@ -54,11 +58,12 @@ interface SessionOptions {
  */
 async function runSession(
   drive: Dialogue,
-  { run, target, signal, hold }: SessionOptions,
+  { run, target, signal, threads, hold }: SessionOptions,
 ): Promise<DeviceResult> {
   let terminal: Terminal;
   try {
-    terminal = await openTerminal(target, Math.ceil(run.timeoutMs * LOGIN_SHARE), signal);
+    const withinMs = Math.ceil(run.timeoutMs * LOGIN_SHARE);
+    terminal = await openTerminal(target, { threads, withinMs, signal });
   } catch (error) {
     const detail = error instanceof Error ? error.message : "the login failed";
     return {

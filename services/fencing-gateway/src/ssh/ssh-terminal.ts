@@ -1,14 +1,13 @@
-// oxlint-disable-next-line typescript/triple-slash-reference -- the library ships no types, and packages that compile this file from source need ours
-/// <reference path="./ssh2.d.ts" />
 /**
- * An SSH terminal for driving a device's interactive menus. This is the only file that imports
- * ssh2. Devices keep their firmware for decades, so legacy algorithms are allowed as a last resort.
+ * An SSH terminal for driving a device's interactive menus. This file owns the socket and the
+ * timers, so a connection can be ended while its thread (ssh-thread.ts) is busy.
  */
-import { createHash } from "node:crypto";
 import { connect } from "node:net";
-import type { Duplex } from "node:stream";
-import { Timer, cappedDelayMs } from "@quorate/runtime/timer";
+import { Duplex } from "node:stream";
+import { Timer } from "@quorate/runtime/timer";
 import { readBytes } from "@quorate/runtime/input";
+import type { SshReply } from "./ssh-thread.ts";
+import type { SshThreads } from "./ssh-threads.ts";
 
 export interface SshTarget {
   readonly host: string;
@@ -28,9 +27,28 @@ export interface Terminal {
   close(): void;
 }
 
-/** The login was refused, the private key is unreadable, or the host key does not match. */
+export interface TerminalOptions {
+  readonly threads: SshThreads;
+  /** The time for connecting and opening a shell. */
+  readonly withinMs: number;
+  readonly signal?: AbortSignal | undefined;
+  /** Receives the fingerprint of the device's host key, whether or not it is the expected one. */
+  readonly onHostKey?: (key: string) => void;
+}
+
+/** The login was refused, the private key is unusable, or the host key does not match. */
 export class LoginFailed extends Error {
   override readonly name = "NotLetIn";
+}
+
+/** The device was sent no credentials. */
+export class WrongHostKey extends LoginFailed {
+  readonly key: string;
+
+  constructor(key: string) {
+    super("the host key does not match the hostkey parameter");
+    this.key = key;
+  }
 }
 
 /** The connection broke. */
@@ -38,103 +56,106 @@ class Disconnected extends Error {
   override readonly name = "Disconnected";
 }
 
-const LEGACY_ALGORITHMS = {
-  kex: { append: ["diffie-hellman-group14-sha1", "diffie-hellman-group1-sha1"] },
-  serverHostKey: { append: ["ssh-rsa", "ssh-dss"] },
-  cipher: { append: ["aes128-cbc", "aes256-cbc", "3des-cbc"] },
-  hmac: { append: ["hmac-sha1", "hmac-md5"] },
-} as const;
-
 /** How long a device has to close its end of an aborted connection. */
 const RELEASE_MS_MAX = 500;
+/** The most that a device may send in one connection. It may have to wait for a busy thread. */
+const RECEIVED_BYTES_MAX = 16 * 1024 * 1024;
 /** Output limit. No real menu screen is this long. */
 const SCREEN_MAX = 256 * 1024;
 // oxlint-disable-next-line no-control-regex -- terminals are driven by control characters
 const CONTROL = /\u001b\[[0-9;?]*[A-Za-z]|[\u0000\u0007]/g;
 
 /**
- * Connects and opens a shell within `withinMs`. Rejects with LoginFailed or Disconnected.
+ * Connects and opens a shell. Rejects with LoginFailed or Disconnected.
  *
  * Aborting `signal` closes the connection. The pending login or `read` then rejects once the device
  * has closed its end too, which shows that the device is free for another login.
  */
 export async function openTerminal(
-  target: SshTarget,
-  withinMs: number,
-  signal?: AbortSignal,
+  { host, port, user: username, password, keyFile, hostKey }: SshTarget,
+  { threads, withinMs, signal, onHostKey }: TerminalOptions,
 ): Promise<Terminal> {
-  const { host, port, user: username, password, keyFile, hostKey } = target;
-  const key = keyFile === null ? {} : { privateKey: await readKey(keyFile) };
-  const { default: ssh2 } = await import("ssh2"); // most clusters never need it
+  const privateKey = keyFile === null ? null : await readKey(keyFile);
   if (signal?.aborted === true) throw new Disconnected("aborted");
-  const client = new ssh2.Client();
-  // Create the socket ourselves, because ssh2 cannot destroy a socket that it has half closed.
+  const { promise: opened, resolve, reject } = Promise.withResolvers<void>();
+  const post = threads.acquire(onReply);
+  post({ kind: "login", login: { username, password, privateKey, hostKey } });
   const socket = connect({ host, port });
-  socket.on("error", () => {}); // ssh2 reports socket errors itself
+  const shell = new Duplex({
+    decodeStrings: false,
+    read() {},
+    write(text: string, _encoding, done) {
+      post({ kind: "input", text });
+      done();
+    },
+  });
+  let hasShellEnded = false;
+  function endShell(reason: string): void {
+    reject(new Disconnected(reason));
+    if (!hasShellEnded) shell.push(null);
+    hasShellEnded = true;
+  }
+
+  function onReply(reply: SshReply): void {
+    switch (reply.kind) {
+      case "send":
+        return void (socket.writable && socket.write(reply.bytes));
+      case "endSocket":
+        return void socket.end();
+      case "hostKeyAccepted":
+        return onHostKey?.(reply.key);
+      case "hostKeyRejected":
+        onHostKey?.(reply.key);
+        return reject(new WrongHostKey(reply.key));
+      case "loginFailed":
+        return reject(new LoginFailed(reply.reason));
+      case "shellOpened":
+        return resolve();
+      case "output":
+        return void (hasShellEnded || shell.push(reply.bytes));
+      case "broken":
+        return endShell("the connection failed");
+      case "idle":
+        socket.destroy();
+        return endShell("the connection was closed");
+    }
+  }
+
   const disconnect = (): void => {
     if (socket.connecting) return void socket.destroy();
-    client.end();
+    post({ kind: "disconnect" });
     const limit = new Timer(() => socket.destroy(), RELEASE_MS_MAX);
     socket.once("close", () => limit.cancel());
   };
   signal?.addEventListener("abort", disconnect);
-  socket.once("close", () => signal?.removeEventListener("abort", disconnect));
-  let isWrongHostKey = false;
-  let timer: Timer | undefined;
-  const stream = await new Promise<Duplex>((resolve, reject) => {
-    // ssh2 would wait forever for a shell, blocking the PDU's only session.
-    const late = new Disconnected(`no shell within ${withinMs} ms`);
-    timer = new Timer(() => reject(late), withinMs);
-    client.on("ready", () => {
-      if (!socket.writable) return; // aborted; `shell` would throw
-      client.shell((error, shell) => (error === undefined ? resolve(shell) : reject(error)));
-    });
-    client.on("keyboard-interactive", (_name, _text, _language, prompts, finish) => {
-      finish(prompts.map(() => password ?? ""));
-    });
-    client.on("error", (error) => {
-      if (isWrongHostKey)
-        reject(new LoginFailed("the host key does not match the hostkey parameter"));
-      else if (error.level === "client-authentication")
-        reject(new LoginFailed("the login was refused"));
-      else reject(new Disconnected(codeOf(error)));
-    });
-    client.on("close", () => reject(new Disconnected("the connection was closed")));
-    client.connect({
-      sock: socket,
-      username,
-      ...(password === null ? {} : { password }),
-      ...key,
-      tryKeyboard: password !== null,
-      readyTimeout: cappedDelayMs(withinMs),
-      algorithms: LEGACY_ALGORITHMS,
-      hostVerifier: (found) => {
-        isWrongHostKey = hostKey !== null && hostKey !== fingerprint(found);
-        return !isWrongHostKey;
-      },
-    });
-  })
+  socket.on("data", (bytes: Buffer) => {
+    if (socket.bytesRead > RECEIVED_BYTES_MAX) socket.destroy();
+    else post({ kind: "received", bytes: new Uint8Array(bytes) });
+  });
+  socket.on("error", ({ code }: NodeJS.ErrnoException) =>
+    reject(new Disconnected(code ?? "the connection failed")),
+  );
+  socket.once("close", () => {
+    signal?.removeEventListener("abort", disconnect);
+    post({ kind: "socketClosed" });
+    // Otherwise the thread first reports what the device sent last
+    if (signal?.aborted === true) endShell("aborted");
+  });
+  // ssh2 would wait forever for a shell, blocking the PDU's only session.
+  const timer = new Timer(() => endShell(`no shell within ${withinMs} ms`), withinMs);
+  await opened
     .catch((error: unknown) => {
       socket.destroy();
       throw error;
     })
-    .finally(() => timer?.cancel());
-  return new Screen(stream, () => socket.destroy());
+    .finally(() => timer.cancel());
+  return new Screen(shell, () => socket.destroy());
 }
 
 async function readKey(file: string): Promise<string> {
   return readBytes(file).then(String, () => {
     throw new LoginFailed("the private key cannot be read");
   });
-}
-
-function fingerprint(key: Buffer): string {
-  return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
-}
-
-/** Returns only the error code, because ssh2's error texts can quote the data sent. */
-function codeOf(error: Error): string {
-  return "code" in error ? String(error.code) : "the connection failed";
 }
 
 class Screen implements Terminal {

@@ -5,6 +5,7 @@ declare module "ssh2" {
   import type { Duplex } from "node:stream";
 
   interface Additional {
+    readonly remove?: readonly string[];
     readonly append: readonly string[];
   }
   export interface ConnectConfig {
@@ -14,6 +15,7 @@ declare module "ssh2" {
     readonly password?: string;
     readonly privateKey?: string;
     readonly tryKeyboard: boolean;
+    /** 0 means no limit. */
     readonly readyTimeout: number;
     readonly algorithms: {
       readonly kex: Additional;
@@ -27,7 +29,7 @@ declare module "ssh2" {
   type Answers = (answers: readonly string[]) => void;
   interface Client {
     connect(config: ConnectConfig): void;
-    on(event: "ready" | "close", handler: () => void): this;
+    on(event: "handshake" | "ready", handler: () => void): this;
     on(event: "error", handler: (error: Error & { readonly level?: string }) => void): this;
     on(
       event: "keyboard-interactive",
