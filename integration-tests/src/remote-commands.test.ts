@@ -161,6 +161,7 @@ const LINES: readonly (string | readonly string[] | { line: string; refusal: Reg
     line: "fence confirm node2 --yes-i-have-checked-that-it-is-off",
     refusal: /node2 is a member|heard|reachable|heartbeat/,
   },
+  { line: `fence accept-key none SHA256:${"A".repeat(43)}`, refusal: /no fence device none/ },
   { line: "resource confirm-stopped none --node node2", refusal: /no resource none/ },
   { line: "resource accept-loss none --node node2", refusal: /no replicated database none/ },
   "fence node node3",

@@ -50,6 +50,20 @@ export {
 } from "./devices/device-check-attribute.ts";
 export type { DeviceCheckRecord } from "./devices/device-check-attribute.ts";
 export { agentArguments, isForAgent } from "./devices/host-argument.ts";
+export {
+  HOST_KEYS_DOCUMENT,
+  HOST_KEY_FILES,
+  changedHostKey,
+  formatHostKeys,
+  hostKeyAddress,
+  isFingerprint,
+  newestHostKey,
+  parseHostKeys,
+  sshEndpoint,
+  withAcceptedKey,
+  withOfferedKey,
+} from "./devices/host-keys.ts";
+export type { HostKey, HostKeys } from "./devices/host-keys.ts";
 export type { Plug } from "./devices/host-map.ts";
 export { isPdu, isPoweredByTarget, statedPoweredByTarget } from "./devices/power-source.ts";
 export { parsePowerFile, withPlug } from "./devices/power-switch-config.ts";
@@ -74,6 +88,7 @@ export { WATCHDOG_DEVICE } from "./devices/watchdog-device.ts";
 export { createFencingCore } from "./gateway/core.ts";
 export type { FencingCore, FencingInput, PersistEffect } from "./gateway/core.ts";
 export type { DeviceResult, DeviceRun } from "./gateway/device-adapter-interface.ts";
+export { wantedPower } from "./gateway/power-command.ts";
 export { deviceTimes, requestTimes, timeProblems } from "./gateway/device-action-timeouts.ts";
 export type { ActionAsked } from "./gateway/device-action-timeouts.ts";
 export { GatewayLoop } from "./gateway/gateway-loop.ts";

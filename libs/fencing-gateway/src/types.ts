@@ -113,6 +113,8 @@ export interface FenceReply {
   readonly declared?: DeclaredActions;
   /** Set if every device answered that it does not control the target. */
   readonly isNotCovered?: true;
+  /** Set if a query failed because a device answered with a changed SSH host key. */
+  readonly hasChangedHostKey?: true;
   /** For a successful `status` of an SBD device. */
   readonly sbd?: SbdStatus;
   /** The answer to `checksPermission`. Absent if the device cannot show it. */

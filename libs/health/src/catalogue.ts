@@ -608,6 +608,15 @@ export const OF_CLUSTER = {
     hasOwnEvents: true,
     accept: "possible",
   },
+  "host-key-changed": {
+    severity: "critical",
+    about: "a fence device has another SSH host key",
+    summary:
+      "The SSH host key of {resource} has changed from {trusted} to {offered}. Checks no longer log in, but a fencing does if nothing else works",
+    remedy: "Compare the key with the device's own. If it is genuine, run: {command}",
+    command: "quorate fence accept-key {resource} {offered}",
+    legacy: "none",
+  },
   "no-fencing/device": {
     summary: "{effect}: fencing is enabled, and no fence device is configured",
     remedy: "Add one with `{command}`",

@@ -21,6 +21,7 @@ import { withHostListCache } from "./agents/host-list-cache.ts";
 import { createRedfish } from "./redfish/redfish-adapter.ts";
 import { type SbdAdapterOptions, createSbdAdapter } from "./sbd-adapter.ts";
 import { withSecretFiles } from "./secrets.ts";
+import type { HostKeyStore } from "./ssh/host-key-store.ts";
 import { createSshDevice } from "./ssh/ssh-device.ts";
 
 const SECRET_SCRIPT_MS = 5_000;
@@ -31,16 +32,18 @@ export function createAdapters(options: {
   readonly environment?: string;
   /** This node's name and SBD devices. Default: the host name, and no devices. */
   readonly sbd?: SbdAdapterOptions;
+  /** Default: no SSH host key is learned. */
+  readonly hostKeys?: HostKeyStore;
 }): DeviceAdapter {
-  const { environment = "" } = options;
+  const { environment = "", hostKeys } = options;
   const secrets = { secretScript: readSecretScript };
   const apc = createApcPduSnmp(secrets);
-  const apcMenu = createSshDevice(driveApcMenu, secrets);
+  const apcMenu = createSshDevice(driveApcMenu, { ...secrets, hostKeys });
   const own = new Map<string, DeviceAdapter>([
     ["apc-pdu-snmp", apc],
     ["apc-pdu-ssh", apcMenu],
     ["apc-pdu-hybrid", createHybrid(apc, apcMenu)],
-    ["baytech-rpc", createSshDevice(driveBaytech, secrets)],
+    ["baytech-rpc", createSshDevice(driveBaytech, { ...secrets, hostKeys })],
     ["redfish", createRedfish(secrets)],
   ]);
   const agents = createFenceAgents({ directories: options.agentDirectories, environment });

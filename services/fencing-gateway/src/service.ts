@@ -5,7 +5,7 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { busSubjects } from "@quorate/core";
-import { createFencingCore } from "@quorate/fencing-gateway";
+import { HOST_KEY_FILES, createFencingCore } from "@quorate/fencing-gateway";
 import {
   type Bus,
   type Logger,
@@ -35,6 +35,7 @@ import { createAdapters } from "./adapters.ts";
 import { withLastGoodMetadata } from "./agents/last-good-metadata.ts";
 import { type Gateway, createGateway } from "./gateway.ts";
 import { loadFencing } from "./ledger-store.ts";
+import { createHostKeyStore } from "./ssh/host-key-store.ts";
 
 export interface FencingGateway {
   start(): Promise<void>;
@@ -69,7 +70,13 @@ export function createFencingGateway({
     paths: config.watchdog.sbdDevices,
     bootIdFile: config.paths.bootId,
   };
-  const adapters = withLastGoodMetadata(createAdapters({ agentDirectories, environment, sbd }), {
+  const hostKeys = createHostKeyStore({
+    seenFile: join(config.paths.data, HOST_KEY_FILES.seen),
+    clusterFile: join(config.paths.data, HOST_KEY_FILES.cluster),
+    warn: (message) => log.warn({}, message),
+  });
+  const drivers = createAdapters({ agentDirectories, environment, sbd, hostKeys });
+  const adapters = withLastGoodMetadata(drivers, {
     file: join(config.paths.data, "fence-agents.json"),
     log,
   });

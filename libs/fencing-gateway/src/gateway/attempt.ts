@@ -224,6 +224,9 @@ export function startRun(
     device: progress.device,
     action: asked.action,
     actionName: asked.name,
+    ...(wantedPower(asked.action) === null && isPartOfSwitching(request)
+      ? { servesCommand: true }
+      : {}),
     target: isList ? null : request.target,
     plug,
     ...(mustKnow ? { identifies: true } : {}),
@@ -247,6 +250,12 @@ export function startRun(
     },
     run,
   };
+}
+
+/** A `status` that is no check confirms an earlier `off` of a level with several devices. */
+function isPartOfSwitching({ action, isAdvisory, checksPermission }: FenceRequest): boolean {
+  if (action !== "status") return wantedPower(action) !== null;
+  return isAdvisory !== true && checksPermission !== true;
 }
 
 /**
@@ -318,6 +327,11 @@ function hostQuestion({ device, hasNoList }: DeviceProgress): "list" | "status" 
 export function finishRun(attempt: Attempt, result: DeviceResult, nowMs: MonotonicMs): Attempt {
   const { phase, progress } = attempt;
   if (phase.kind !== "running" || progress === null) return attempt;
+  if (result.kind === "failed" && result.hasChangedHostKey === true) {
+    // A retry would get the same key
+    const refused = { ...progress, hasChangedHostKey: true, commandNote: result.detail } as const;
+    return nextDevice(finishDevice(attempt, refused), nowMs);
+  }
   switch (phase.question) {
     case "identify":
       return finishIdentify(attempt, progress, result, nowMs);
@@ -665,6 +679,9 @@ function finish(
     ...(confirming?.sbd && { sbd: confirming.sbd }),
     ...(confirming?.maySwitch === undefined ? {} : { maySwitch: confirming.maySwitch }),
     ...(isNotCovered && past.length > 0 ? { isNotCovered } : {}),
+    ...(outcome !== "succeeded" && past.some((one) => one.hasChangedHostKey)
+      ? { hasChangedHostKey: true }
+      : {}),
     elapsedMs: nowMs - attempt.startedMs,
   };
   return { ...attempt, phase: { kind: "ended", reply } };

@@ -21,6 +21,8 @@ export interface DeviceRun {
    * single machine would report that machine's status for any plug.
    */
   readonly identifies?: true;
+  /** Set for a query on which a power command depends. A changed host key does not stop it. */
+  readonly servesCommand?: true;
   /** Set if this call only finds the plug for an unfencing. Nothing relies on its "off". */
   readonly precedesOn?: true;
   /** For `status`: also find out, without switching, whether the login may switch the plug. */
@@ -51,7 +53,12 @@ export type DeviceResult =
       readonly detail: string;
     }
   /** The action definitely did not happen: it was refused, is unsupported, or was never sent. */
-  | { readonly kind: "failed"; readonly detail: string }
+  | {
+      readonly kind: "failed";
+      readonly detail: string;
+      /** Set if the device answered with a changed SSH host key, and was sent no credentials. */
+      readonly hasChangedHostKey?: true;
+    }
   /**
    * The agent exited with a failure. The action may have happened without the agent being able to
    * verify it.

@@ -65,6 +65,7 @@ export interface DeviceProgress {
   readonly maySwitch?: boolean | undefined;
   /** True if the device answered that it does not control the target. */
   readonly isNotCovered: boolean;
+  readonly hasChangedHostKey?: true;
   /** Human-readable result of the last check whether the device can fence the target. */
   readonly hostNote: string | null;
   /** Human-readable result of the last command. */

@@ -8,6 +8,7 @@ import { AttributeWriter } from "./attribute-writer.ts";
 import { type CrashReportPorts, CrashReportSender } from "./crash-report-sender.ts";
 import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
 import { ExecutorRestartWatch } from "./executor-restart-watch.ts";
+import { type HostKeyPorts, HostKeySync } from "./host-key-sync.ts";
 import { MoveLeaseWatch } from "./move-lease-watch.ts";
 import { NearMissReporter } from "./near-miss-reporter.ts";
 import { type NetworkFilePorts, NetworkSync } from "./sync-cluster-address-file.ts";
@@ -30,6 +31,8 @@ export interface BackgroundPorts {
   readonly probeDisk: ProbeDisk;
   readonly deviceChecks: DeviceCheckPorts;
   readonly networkFile: NetworkFilePorts;
+  /** If absent, this node shares no SSH host keys. */
+  readonly hostKeys?: HostKeyPorts;
   /** If absent, this node sends no crash reports. */
   readonly crashReports?: CrashReportPorts;
   /** If absent, the readiness is never evaluated. */
@@ -91,12 +94,13 @@ export class BackgroundTasks {
       new AgentReader(context, this.attributes, ports.deviceChecks),
     ];
     const network = new NetworkSync(context, ports.networkFile);
+    const hostKeys = ports.hostKeys === undefined ? [] : [new HostKeySync(context, ports.hostKeys)];
     this.#cancelTimers = [
       timers.every(TICK_MS, () => {
         for (const task of tasks) task.tick();
       }),
       ports.housekeeping.add(() => {
-        for (const task of [network, rolling, nodeTasks]) task.tick();
+        for (const task of [network, ...hostKeys, rolling, nodeTasks]) task.tick();
       }),
     ];
   }

@@ -55,8 +55,10 @@ export class DrillRequests {
       targetBootId: state.nodes.get(target)?.bootId ?? null,
       devices: [device],
       ...requestTimes([device], { action, target, deviceTimeoutMs }),
-      // The boot may outlive a drill, so a later fencing must not take this result for its own
-      ...(action === "status" ? {} : ({ isUnshared: true } as const)),
+      ...(action === "status"
+        ? ({ checksPermission: true } as const)
+        : // The boot may outlive a drill, so a later fencing must not take this result for its own
+          ({ isUnshared: true } as const)),
     };
     out.effect({ kind: "fenceRequest", gateway, request });
   }

@@ -28,6 +28,7 @@ import { type Replica, miswiringOfRun, runTitle } from "@quorate/replica";
 import { leaseBounds } from "@quorate/watchdog";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
 import { activeResources } from "../resource-state/active-resources.ts";
+import { changedHostKeys } from "../fence-state/changed-host-keys.ts";
 import { planQuery } from "../fence-state/fence-planning.ts";
 import { isIsolated } from "../fence-state/isolated-nodes.ts";
 import { isAskedToLeave } from "../node-state/leave-request.ts";
@@ -54,8 +55,18 @@ export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Find
     ...replicationFindings(copies).filter(blocksWork),
     ...blockedCommitFindings(copies),
   ];
+  const ofKeys = changedHostKeys(replica).map(({ device, trusted, offered }) =>
+    finding("host-key-changed", { resource: device.id, trusted, offered }),
+  );
   const ofLost = lostResourceFindings(cib, replica.notes.lostCopies);
-  return [...known.get(cib)!.found, ...ofTargets, ...ofCopies, ...ofLost, ...haltFindings(replica)];
+  return [
+    ...known.get(cib)!.found,
+    ...ofTargets,
+    ...ofKeys,
+    ...ofCopies,
+    ...ofLost,
+    ...haltFindings(replica),
+  ];
 }
 
 export function fenceTargets(replica: Replica): readonly FenceTarget[] {

@@ -213,7 +213,8 @@ export class DeviceWatch {
     if (reply.outcome === "refused") return null;
     step.dueAtMs = nowMs + PAUSES_MS[Math.min(step.queries, PAUSES_MS.length - 1)]!;
     step.queries += 1;
-    if (reply.outcome !== "succeeded") {
+    // A device with a changed host key has answered, and a fencing would log in to it
+    if (reply.outcome !== "succeeded" && reply.hasChangedHostKey !== true) {
       const tookMs = Math.max(nowMs - sentAtMs, 1);
       // A command and its verification fail like two queries. A timeout shows no limit at all
       const stuckMs = tookMs < request.timeoutMs ? 2 * tookMs : step.fenceMs;

@@ -175,6 +175,7 @@ export function fenceReplyToProto(reply: FenceReply): FenceResponseProto {
         ? null
         : { actions: declared.actions, onAutomatic: declared.isOnAutomatic },
     notCovered: reply.isNotCovered === true,
+    changedHostKey: reply.hasChangedHostKey === true,
     sbd: reply.sbd ?? null,
     maySwitch: reply.maySwitch ?? null,
   };
@@ -193,6 +194,7 @@ export function fenceReplyFromProto(proto: FenceResponseProto): FenceReply {
     ...(declared === null
       ? {}
       : { declared: { actions: declared.actions, isOnAutomatic: declared.onAutomatic } }),
+    ...(proto.changedHostKey ? { hasChangedHostKey: true } : {}),
     ...(proto.notCovered ? { isNotCovered: true } : {}),
     ...(proto.sbd && { sbd: proto.sbd }),
     ...(typeof proto.maySwitch === "boolean" ? { maySwitch: proto.maySwitch } : {}),

@@ -77,7 +77,9 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
     try {
       const response = await unaryCall(client, "fence", request, timeoutMs + ANSWER_MS);
       const reply = fenceReplyFromProto(response);
-      if (reply.outcome === "succeeded") return { outcome: UP, askAgain: false };
+      // A changed host key has its own condition, and must not take the device out of use
+      if (reply.outcome === "succeeded" || reply.hasChangedHostKey === true)
+        return { outcome: UP, askAgain: false };
       return {
         outcome: { status: "done", rc: OCF_EXIT.error, exitReason: reply.detail },
         askAgain: reply.outcome === "refused",

@@ -29,7 +29,10 @@ export function createHybrid(first: DeviceAdapter, second: DeviceAdapter): Devic
       if (isAborted(signal)) return ABORTED;
       if (other.kind === "done") return other;
       const kind = LEAST_CERTAIN.find((one) => one === result.kind || one === other.kind)!;
-      return { kind, detail: `by SNMP: ${result.detail}; by SSH: ${other.detail}` };
+      const detail = `by SNMP: ${result.detail}; by SSH: ${other.detail}`;
+      // Only a query is refused for its host key, so nothing can have been switched
+      if (other.kind === "failed" && other.hasChangedHostKey === true) return { ...other, detail };
+      return { kind, detail };
     },
     close: () => {}, // the caller owns and closes both adapters
   };

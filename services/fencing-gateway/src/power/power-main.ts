@@ -52,10 +52,17 @@ async function perform(order: PowerCommand): Promise<number> {
         process.stdout.write(`${powered === null ? "Unknown" : powered ? "On" : "Off"}\n`);
       });
     case "monitor":
-      return useDevices((power) => power.monitor([order.device]));
+      return useDevices(async (power) => {
+        const [changedKey] = await power.monitor([order.device]);
+        if (changedKey !== undefined) throw new Refused(changedKey, EXIT.failed);
+      });
     case "monitorAll": {
       const { devices } = await readPower(order.dir);
-      return useDevices((power) => power.monitor(devices));
+      // This is the STONITH plug-in's monitor. Its failure would take the plug-in out of use
+      return useDevices(async (power) => {
+        for (const changedKey of await power.monitor(devices))
+          process.stderr.write(`warning: ${changedKey}\n`);
+      });
     }
     case "hosts": {
       const { deviceOf } = await readPower(order.dir);

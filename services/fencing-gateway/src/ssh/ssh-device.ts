@@ -2,12 +2,26 @@
  * Common adapter for devices driven through an SSH terminal: login parameters, timeouts and error
  * mapping.
  */
-import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
+import {
+  type DeviceResult,
+  type DeviceRun,
+  type FenceDevice,
+  hostKeyAddress,
+  sshEndpoint,
+  wantedPower,
+} from "@quorate/fencing-gateway";
 import { type Result, err, ok } from "@quorate/core";
 import { Timer } from "@quorate/runtime/timer";
 import { outletsOf } from "../apc/apc-outlets.ts";
 import { ABORTED, type DeviceAdapter, type SecretScript, isAborted } from "../device-adapter.ts";
-import { LoginFailed, type SshTarget, type Terminal, openTerminal } from "./ssh-terminal.ts";
+import type { HostKeyStore } from "./host-key-store.ts";
+import {
+  LoginFailed,
+  type SshTarget,
+  type Terminal,
+  WrongHostKey,
+  openTerminal,
+} from "./ssh-terminal.ts";
 import { SshThreads } from "./ssh-threads.ts";
 
 export type Dialogue = (
@@ -16,13 +30,12 @@ export type Dialogue = (
   plugs: readonly string[],
 ) => Promise<DeviceResult>;
 
-const PORT = "22";
 /** The fraction of a run's timeout allowed for connecting and logging in. */
 const LOGIN_SHARE = 0.5;
 
 export function createSshDevice(
   drive: Dialogue,
-  options: { readonly secretScript: SecretScript },
+  options: { readonly secretScript: SecretScript; readonly hostKeys?: HostKeyStore | undefined },
 ): DeviceAdapter {
   const running = new Set<() => void>();
   const threads = new SshThreads();
@@ -30,16 +43,17 @@ export function createSshDevice(
     async run(run, signal) {
       if (outletsOf(run) === null) return { kind: "failed", detail: "missing or invalid plug" };
       const readSecret: SecretScript = (script) => options.secretScript(script, signal);
-      const target = await readTarget(run.device.parameters, readSecret);
+      const target = await readTarget(run.device, readSecret);
       if (isAborted(signal)) return ABORTED;
       if (!target.ok) return { kind: "failed", detail: target.error };
-      const session = { run, target: target.value, signal, threads };
+      const session = { run, target: target.value, signal, threads, hostKeys: options.hostKeys };
       const result = await bounded(run, (hold) => runSession(drive, { ...session, hold }), running);
       return isAborted(signal) ? ABORTED : result;
     },
-    close: () => {
+    close: async () => {
       for (const stop of running) stop();
       threads.close();
+      await options.hostKeys?.flush();
     },
   };
 }
@@ -49,6 +63,8 @@ interface SessionOptions {
   readonly target: SshTarget;
   readonly signal: AbortSignal | undefined;
   readonly threads: SshThreads;
+  /** If absent, no key is learned. */
+  readonly hostKeys: HostKeyStore | undefined;
   readonly hold: (terminal: Terminal) => void;
 }
 
@@ -56,21 +72,11 @@ interface SessionOptions {
  * Logs in to the device and runs the menu dialogue. A login error gives the result `failed`,
  * because no command was sent yet. A later error gives `unknown`.
  */
-async function runSession(
-  drive: Dialogue,
-  { run, target, signal, threads, hold }: SessionOptions,
-): Promise<DeviceResult> {
-  let terminal: Terminal;
-  try {
-    const withinMs = Math.ceil(run.timeoutMs * LOGIN_SHARE);
-    terminal = await openTerminal(target, { threads, withinMs, signal });
-  } catch (error) {
-    const detail = error instanceof Error ? error.message : "the login failed";
-    return {
-      kind: "failed",
-      detail: error instanceof LoginFailed ? detail : `cannot be reached: ${detail}`,
-    };
-  }
+async function runSession(drive: Dialogue, session: SessionOptions): Promise<DeviceResult> {
+  const { run, hold } = session;
+  const login = await logIn(session);
+  if (!login.ok) return login.error;
+  const terminal = login.value;
   hold(terminal);
   const plugs = run.plug === null ? [] : run.plug.split(",").map((plug) => plug.trim());
   try {
@@ -82,6 +88,35 @@ async function runSession(
     };
   } finally {
     terminal.close();
+  }
+}
+
+/** A learned host key stops only the calls that no power command depends on. */
+async function logIn({
+  run,
+  target,
+  signal,
+  threads,
+  hostKeys,
+}: SessionOptions): Promise<Result<Terminal, DeviceResult>> {
+  const address = hostKeyAddress(run.device);
+  const learns = address !== null && hostKeys !== undefined;
+  const trusted = learns ? await hostKeys.trusted(address) : null;
+  const mustProceed = wantedPower(run.action) !== null || run.servesCommand === true;
+  const hostKey = target.hostKey ?? (mustProceed ? null : trusted);
+  const withinMs = Math.ceil(run.timeoutMs * LOGIN_SHARE);
+  const onHostKey = (key: string): void => void (learns && hostKeys.record(address, key));
+  try {
+    return ok(await openTerminal({ ...target, hostKey }, { threads, withinMs, signal, onHostKey }));
+  } catch (error) {
+    if (error instanceof WrongHostKey && learns) {
+      const remedy = hostKeys.remedy({ device: run.device.id, address, key: error.key });
+      const detail = `its SSH host key has changed, so no login was tried. If the new key is genuine, ${remedy}`;
+      return err({ kind: "failed", detail, hasChangedHostKey: true });
+    }
+    const why = error instanceof Error ? error.message : "the login failed";
+    const detail = error instanceof LoginFailed ? why : `cannot be reached: ${why}`;
+    return err({ kind: "failed", detail });
   }
 }
 
@@ -112,15 +147,15 @@ function bounded(
 
 /** Reads the SSH login parameters, which use the names of `fence_apc`. */
 async function readTarget(
-  parameters: Readonly<Record<string, string>>,
+  device: FenceDevice,
   secretScript: SecretScript,
 ): Promise<Result<SshTarget, string>> {
+  const { parameters } = device;
   const first = (...names: readonly string[]): string | null =>
     names.map((name) => parameters[name]).find((value) => value !== undefined && value !== "") ??
     null;
-  const host = first("ip", "ipaddr");
+  const { host, port, pinnedKey: hostKey } = sshEndpoint(device);
   const user = first("ssh_user", "username", "login");
-  const port = Number(first("ssh_port", "ipport") ?? PORT);
   const keyFile = first("identity_file");
   const script = first("passwd_script", "password_script");
   const problems = [
@@ -138,5 +173,5 @@ async function readTarget(
   }
   if (password === null && keyFile === null) problems.push("password or identity_file is missing");
   if (host === null || user === null || problems.length > 0) return err(problems.join("; "));
-  return ok({ host, port, user, password, keyFile, hostKey: first("hostkey") });
+  return ok({ host, port, user, password, keyFile, hostKey });
 }

@@ -7,6 +7,7 @@ import {
   parseNetwork,
   parseSharedSinks,
 } from "@quorate/core";
+import { HOST_KEYS_DOCUMENT, parseHostKeys } from "@quorate/fencing-gateway";
 import { ACCEPTED_DOCUMENT, parseAcceptances } from "@quorate/health";
 import { SILENCES_DOCUMENT, inForce, parseSilences } from "@quorate/notifier";
 import type { Engine } from "@quorate/policy-engine";
@@ -61,6 +62,8 @@ function entriesOf(document: string, text: string | null, nowMs: number): Entrie
   if (document === ACCEPTED_DOCUMENT) return acceptanceEntries(text, nowMs);
   if (document === SINKS_DOCUMENT) return sinkEntries(text);
   if (document === STORAGE_DOCUMENT) return parseStorageRecords(text);
+  if (document === HOST_KEYS_DOCUMENT)
+    return new Map([...parseHostKeys(text)].map(([address, { trusted }]) => [address, trusted]));
   return document === "network" ? networkEntries(text) : new Map();
 }
 

@@ -1,5 +1,7 @@
 /** Startup, step 4: starts the background tasks, and builds the status from their results. */
 import { randomUUID } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import {
   type DiskStall,
   BackgroundTasks,
@@ -20,6 +22,7 @@ import {
 import { detectPlatform, inspectPacemaker } from "@quorate/machine";
 import { configurationOf, findById } from "@quorate/cib";
 import { reasonOf } from "@quorate/core";
+import { HOST_KEY_FILES } from "@quorate/fencing-gateway";
 import type { Copy, MachineFacts } from "@quorate/health";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import { createDiskWatch } from "../store/disk-watch.ts";
@@ -35,8 +38,8 @@ import { timeZoneNotes } from "../status/time-zone-notes.ts";
 import { type RollingParts, rollingPorts } from "../rolling/rolling-ports.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { BusConnection } from "./connect-bus.ts";
-import { readNetwork, writeNetwork } from "@quorate/runtime";
-import type { NetworkFilePorts } from "@quorate/policy-engine";
+import { readNetwork, writeDurable, writeNetwork } from "@quorate/runtime";
+import type { HostKeyPorts, NetworkFilePorts } from "@quorate/policy-engine";
 
 export interface TaskParts
   extends RollingParts, Pick<BusConnection, "busConfig" | "busState" | "jetStreamFault"> {
@@ -101,6 +104,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
         askGateway: (gateway, request, onReply) => void ask(gateway, request).then(onReply),
       },
       networkFile: networkFile(options),
+      hostKeys: hostKeyFiles(options),
       checkReplication: (onDone) => void parts.checkCopies().then(onDone),
       rolling: rollingPorts(options, parts, engine),
       findSharedNodes: (cib, onDone) =>
@@ -135,6 +139,23 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
     ],
   });
   return { tasks, disk, status, onSbdProblem };
+}
+
+function hostKeyFiles({ config, shutdown }: StartOptions): HostKeyPorts {
+  const { data } = config.paths;
+  let writing: Promise<void> = Promise.resolve();
+  shutdown.on("host key file", () => writing);
+  return {
+    readSeen: (onRead) =>
+      void readFile(join(data, HOST_KEY_FILES.seen), "utf8").then(
+        (text) => onRead(null, text),
+        (error: NodeJS.ErrnoException) => onRead(error.code === "ENOENT" ? null : error, ""),
+      ),
+    writeCopy(text, written) {
+      const file = join(data, HOST_KEY_FILES.cluster);
+      writing = writeDurable(file, text).then(() => written(null), written);
+    },
+  };
 }
 
 function networkFile({ config, shutdown }: StartOptions): NetworkFilePorts {

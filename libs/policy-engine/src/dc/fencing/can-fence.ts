@@ -1,8 +1,9 @@
 /** Tells whether a fencing can be expected to work, before the DC chooses to depend on one. */
 import type { NodeName } from "@quorate/core";
-import { fencePlan, switchingLevels } from "@quorate/fencing-gateway";
+import { changedHostKey, fencePlan, switchingLevels } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
 import { lastDeviceCheck } from "../../device-checks/check-schedule.ts";
+import { clusterHostKeys } from "../../fence-state/changed-host-keys.ts";
 import { planQuery } from "../../fence-state/fence-planning.ts";
 import { withoutUnwatchedSbd } from "./sbd-fencing.ts";
 import { withWatchdog } from "./watchdog-countdown.ts";
@@ -15,7 +16,12 @@ export function canFence(
 ): boolean {
   const boot = { target, bootId: replica.nodes.get(target)?.bootId ?? null };
   const hasFailed = (lastDeviceCheck(replica, target)?.failedSinceMs ?? null) !== null;
-  const levels = hasFailed ? [] : switchingLevels(fencePlan(planQuery(replica, target, gateways)));
+  const planned = switchingLevels(fencePlan(planQuery(replica, target, gateways)));
+  // A changed host key fails the checks, but no fencing
+  const keys = clusterHostKeys(replica);
+  const levels = hasFailed
+    ? planned.filter((level) => level.flat().some((one) => changedHostKey(keys, one) !== null))
+    : planned;
   const usable = withoutUnwatchedSbd(levels, replica, boot);
   return (
     withWatchdog(usable, replica, { ...boot, action: "off", distrusted: new Set() }).length > 0

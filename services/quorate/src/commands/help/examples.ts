@@ -101,6 +101,7 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
     },
   },
   "fence rehearse": { lines: ["", "--device ipmi1"] },
+  "fence accept-key": { lines: ["pdu1 SHA256:7zkxbVYDHcWl2mN0dUq5sJtR8aPfE4gKo1yBvX3hLiw"] },
   "fence history": { lines: ["", "node2"], pacemaker: "stonith_admin --history" },
   "fence plan": { lines: ["", "node2"] },
   "fence node": { lines: ["node2", "node2 --off"], pacemaker: "stonith_admin --reboot" },

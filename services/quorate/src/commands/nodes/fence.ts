@@ -16,6 +16,7 @@ import type { Command } from "commander";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
 import { suggestionFor } from "../help/guesses.ts";
 import { addFenceCreateCommand } from "../resources/resource-create.ts";
+import { acceptHostKey } from "./fence-accept-key.ts";
 import { listFenceDevices } from "./fence-list.ts";
 import { showFencePlan } from "./fence-plan.ts";
 import { preferNodeName } from "./fence-shorthand.ts";
@@ -63,6 +64,10 @@ export function addFenceCommands(program: Command, cli: Cli): void {
     .description("test the fence devices by reading every node's power status; switches nothing")
     .option("--device <id>", "test only this device");
   addQueryAction(cli, rehearsal, rehearse);
+  const acceptKey = fence
+    .command("accept-key <device> <fingerprint>")
+    .description("trust the new SSH host key of a fence device, on all nodes");
+  addChangeAction(cli, acceptKey, acceptHostKey);
   const confirm = fence
     .command("confirm <node>")
     .description("confirm manually that a node is off, when no device can")
