@@ -85,6 +85,7 @@ export { CMAPCTL, CMAPCTL_REMEDY, needsCmapctl, reservedDisks } from "./devices/
 export { isSbd, sbdNoticeOf, withSbdTarget } from "./devices/sbd-device.ts";
 export type { SbdNotice } from "./devices/sbd-device.ts";
 export { WATCHDOG_DEVICE } from "./devices/watchdog-device.ts";
+export { TARGET_REBOOTED } from "./gateway/attempt.ts";
 export { createFencingCore } from "./gateway/core.ts";
 export type { FencingCore, FencingInput, PersistEffect } from "./gateway/core.ts";
 export type { DeviceResult, DeviceRun } from "./gateway/device-adapter-interface.ts";

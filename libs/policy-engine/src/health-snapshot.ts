@@ -127,7 +127,7 @@ function* runningFindings(snapshot: StatusSnapshot): Iterable<Finding> {
   });
   yield* clusterFindings(replica, wallMs);
   yield* replicationFindings(recordedCopies(replica).filter(({ state }) => state === "unchecked"));
-  const targets = fenceTargets(replica);
+  const targets = fenceTargets(replica, wallMs);
   yield* overdueCheckFindings(targets, replica, { intervalMs, wallMs });
   const drilled = drillResults(replica).fencings.map(({ node }) => node);
   yield* uncheckedPermissionFindings(targets, drilled);

@@ -91,6 +91,8 @@ export interface Attempt {
 
 type Running = Extract<Phase, { kind: "running" }>;
 
+/** Marks an attempt whose failure says nothing about the device. It must not change. */
+export const TARGET_REBOOTED = "the target rebooted during the attempt";
 const STALE_OFF = "off, which may date from before the last power-on";
 /**
  * Grace period after the timeout of a device call. If the device driver has not answered by the end
@@ -656,7 +658,7 @@ function finish(
   const last = past.at(-1);
   const confirming = outcome === "succeeded" ? last : undefined;
   const late = nowMs >= attempt.deadlineMs ? "; timed out" : "";
-  const withdrawn = attempt.isWithdrawn ? "; the target rebooted during the attempt" : "";
+  const withdrawn = attempt.isWithdrawn ? `; ${TARGET_REBOOTED}` : "";
   const tried =
     past.length === 0
       ? nothingTriedText(request)

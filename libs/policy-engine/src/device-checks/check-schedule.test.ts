@@ -1,7 +1,14 @@
-import { parseCib } from "@quorate/cib";
+import { makeElement, parseCib } from "@quorate/cib";
 import { overdueCheckFindings, targetFinding, uncheckedPermissionFindings } from "@quorate/health";
 import { expect, test } from "vitest";
-import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
+import {
+  type Command,
+  type Replica,
+  applyCommand,
+  changeNodeState,
+  createReplica,
+  withHistory,
+} from "@quorate/replica";
 import { DeviceCheckSchedule, lastDeviceCheck } from "./check-schedule.ts";
 import { fenceTargets } from "../problems/cluster-findings.ts";
 
@@ -75,7 +82,7 @@ class Harness {
 
   warnings(atMs = this.nowMs): readonly string[] {
     const [{ replica }, wallMs] = [this, WALL + atMs];
-    const targets = fenceTargets(replica);
+    const targets = fenceTargets(replica, WALL);
     return [
       ...targets.flatMap((one) => targetFinding(one, replica, wallMs) ?? []),
       ...overdueCheckFindings(targets, replica, { intervalMs: INTERVAL, wallMs }),
@@ -116,7 +123,7 @@ test.each([
     harness.marks = { isStatusOnly: true };
     harness.run(MINUTE);
     expect(lastDeviceCheck(harness.replica, "b")?.provenAtMs).toBe(WALL + 12_000);
-    const found = [...uncheckedPermissionFindings(fenceTargets(harness.replica), drilled)];
+    const found = [...uncheckedPermissionFindings(fenceTargets(harness.replica, WALL), drilled)];
     expect(found.map(({ text }) => /devices of (.*) answer/.exec(text)?.[1])).toEqual(want);
   },
 );
@@ -236,4 +243,31 @@ test("a failure that a manual fence test recorded is checked again within a minu
   applyCommand(harness.replica, harness.replica.applied + 1, command);
   harness.run(MINUTE);
   expect(harness.events).toEqual(["fencing.proven c"]);
+});
+
+test.each([
+  { name: "ends if the device works again", broken: [], events: [], kinds: [] },
+  {
+    name: "is announced if the check fails",
+    broken: ["pdu"],
+    events: ["fencing.unproven a", "fencing.unproven c"],
+    kinds: ["a", "c"],
+  },
+])("a failed start shows at once, brings the check forward, and $name", (expected) => {
+  const dc = new Harness();
+  const unfenceable = (): string[] =>
+    fenceTargets(dc.replica, WALL + dc.nowMs).flatMap(
+      (one) => targetFinding(one, dc.replica, WALL + dc.nowMs)?.node ?? [],
+    );
+  dc.run(5 * MINUTE);
+  const time = String((WALL + dc.nowMs) / 1_000);
+  const start = { operation: "start", "rc-code": "1", "call-id": "1", "last-rc-change": time };
+  const history = makeElement("lrm_resource", { id: "pdu", class: "stonith" }, [
+    makeElement("lrm_rsc_op", start),
+  ]);
+  dc.replica.cib = changeNodeState(dc.replica.cib, "b", (state) => withHistory(state, [history]));
+  expect(unfenceable()).toEqual(["a", "c"]);
+  for (const id of expected.broken) dc.broken.add(id);
+  dc.run(MINUTE);
+  expect([dc.events, unfenceable()]).toEqual([expected.events, expected.kinds]);
 });

@@ -6,7 +6,13 @@
  * libs/fencing-gateway), and a changed result raises an event.
  */
 import { type XmlElement, child } from "@quorate/cib";
-import { DEVICE_NOT_TESTED, type MonotonicMs, type NodeName, type Time } from "@quorate/core";
+import {
+  DEVICE_NOT_TESTED,
+  type MonotonicMs,
+  type NodeName,
+  type Time,
+  type WallMs,
+} from "@quorate/core";
 import {
   type FenceLevel,
   type DeviceCheckRecord,
@@ -27,6 +33,7 @@ import {
   provenChanges,
 } from "./check-results.ts";
 import { type DeviceCheckResult, type FenceTestStep, planFenceTest } from "./fence-test.ts";
+import { evidenceSources, newestEvidence } from "./newest-evidence.ts";
 
 /**
  * The wait before the first check after an election or a change of the fence devices, since more
@@ -80,7 +87,8 @@ export class DeviceCheckSchedule {
    * Returns the device check that is due, or null. Pass the check's result to `onResult` before
    * calling `next` again.
    */
-  next(replica: Replica, { nowMs }: Time): FenceTestStep | null {
+  next(replica: Replica, time: Time): FenceTestStep | null {
+    const { nowMs } = time;
     this.#notBeforeMs ??= nowMs + SETTLE_MS;
     if (this.#haveDevicesChanged(replica)) {
       this.#dueMs = new Map();
@@ -90,7 +98,7 @@ export class DeviceCheckSchedule {
     if (nowMs < this.#notBeforeMs || !isFencingEnabled(replica.cib.root)) return null;
     if (replica.fences.some(({ outcome }) => outcome === "pending")) return null;
     if (replica.drills.current !== null) return null;
-    this.#check ??= this.#begin(replica, nowMs);
+    this.#check ??= this.#begin(replica, time);
     return this.#check?.left[0] ?? null;
   }
 
@@ -115,9 +123,10 @@ export class DeviceCheckSchedule {
     return this.#judge(replica, check, time);
   }
 
-  #begin(replica: Replica, nowMs: MonotonicMs): NodeCheck | null {
+  #begin(replica: Replica, time: Time): NodeCheck | null {
+    const { nowMs } = time;
     const members = replica.view.members.map(({ node }) => node);
-    for (const member of members) this.#adoptFailure(replica, member, nowMs);
+    for (const member of members) this.#adoptFailure(replica, member, time);
     const dueOf = (node: NodeName): number => this.#dueMs.get(node) ?? Number.NEGATIVE_INFINITY;
     const [node] = members
       .filter((one) => dueOf(one) <= nowMs)
@@ -135,13 +144,13 @@ export class DeviceCheckSchedule {
   }
 
   /**
-   * Schedules an early recheck if `quorate fence rehearse` recorded a failure for the node, just as
-   * after a failed periodic check.
+   * Schedules an early recheck if a rehearsal, a monitor or a fencing has failed, just as after a
+   * failed periodic check.
    */
-  #adoptFailure(replica: Replica, node: NodeName, nowMs: MonotonicMs): void {
+  #adoptFailure(replica: Replica, node: NodeName, { nowMs, wallMs }: Time): void {
     const dueMs = this.#dueMs.get(node);
     if (dueMs === undefined || dueMs <= nowMs + RETRY_MS || this.#failures.has(node)) return;
-    if ((lastDeviceCheck(replica, node)?.failedSinceMs ?? null) === null) return;
+    if ((deviceEvidence(replica, node, wallMs)?.failedSinceMs ?? null) === null) return;
     this.#failures.set(node, 1);
     this.#dueMs.set(node, nowMs + RETRY_MS);
   }
@@ -182,7 +191,7 @@ export class DeviceCheckSchedule {
     { node, before, results }: CheckedNode,
     { wallMs: atMs }: Time,
   ): readonly DeviceCheckCommand[] {
-    const hasFailed = before !== null && before.failedSinceMs !== null;
+    const hasFailed = (deviceEvidence(replica, node, atMs)?.failedSinceMs ?? null) !== null;
     const ageMs = atMs - (before?.provenAtMs ?? Number.NEGATIVE_INFINITY);
     // Do not rewrite a recent result, since every write adds a log entry
     if (!hasFailed && ageMs >= 0 && ageMs < this.#intervalMs / 2) return [];
@@ -201,6 +210,17 @@ export class DeviceCheckSchedule {
     this.#devices = JSON.stringify([fenceDevices(cib.root), topology], withoutPlaces);
     return this.#devices !== before;
   }
+}
+
+/** Returns the last check of the node's fence devices, unless newer evidence contradicts it. */
+export function deviceEvidence(
+  replica: Replica,
+  node: NodeName,
+  nowMs: WallMs,
+): DeviceCheckRecord | null {
+  const check = lastDeviceCheck(replica, node);
+  const sources = evidenceSources(replica, node);
+  return sources === null ? check : newestEvidence(node, check, sources, nowMs);
 }
 
 export function lastDeviceCheck(

@@ -2,6 +2,7 @@
 import type { Cib } from "@quorate/cib";
 import type { NodeName, WallMs } from "@quorate/core";
 import {
+  type DeviceCheckRecord,
   type FenceDevice,
   type FenceLevel,
   WATCHDOG_DEVICE,
@@ -16,6 +17,7 @@ import {
 import type { FailoverFindings } from "@quorate/health";
 import type { FenceRecord } from "@quorate/replica";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
+import { FAILURE_AGE_MS_MAX, newestEvidence } from "../device-checks/newest-evidence.ts";
 import type { DrillResults } from "../fence-state/drill-results.ts";
 import { hasPowerPlug } from "../fence-state/quarantined-plugs.ts";
 import type { FailedFencings } from "../fence-state/failed-peer-fencings.ts";
@@ -49,7 +51,6 @@ interface Question extends FenceKnowledge {
 
 /** A single attempt also fails if it is cancelled, or if the DC changes meanwhile. */
 const FAILURES_MIN = 2;
-const FAILURE_AGE_MS_MAX = 30 * 86_400_000;
 const DETAIL_LENGTH_MAX = 200;
 
 export function fenceReadiness(node: NodeName, question: Question): FenceReadiness {
@@ -83,7 +84,7 @@ export function fenceReadiness(node: NodeName, question: Question): FenceReadine
     const atMs = Math.min(...passes.map((one) => one.atMs));
     return { blockers, evidence: { state: "proven", atMs } };
   }
-  const check = lastDeviceCheck({ cib }, node);
+  const check = evidenceOf(node, levels, question);
   const atMs = check?.failedSinceMs === null ? check.provenAtMs : null;
   const state = atMs === null ? "unchecked" : "reachable";
   const limit = check?.isStatusOnly === true ? { isStatusOnly: true } : {};
@@ -128,7 +129,10 @@ function deviceBlockers(
 ): readonly Blocker[] {
   const ofGateways = gatewayBlockers(node, levels, question);
   if (ofGateways.length > 0) return ofGateways;
-  const found = statusBlocker(node, question) ?? ledgerBlocker(node, levels.flat(2), question);
+  const found =
+    statusBlocker(node, question) ??
+    ledgerBlocker(node, levels.flat(2), question) ??
+    reportBlocker(node, levels, question);
   return found === null ? [] : [found];
 }
 
@@ -155,6 +159,28 @@ function statusBlocker(node: NodeName, { cib }: Question): Blocker | null {
   const cause = `the fence device of ${node} failed its last check: ${check.detail}`;
   const remedy = "Repair the device, then test it: quorate fence rehearse";
   return blocker("device", { cause, remedy }, { level: "checked", atMs: check.failedSinceMs });
+}
+
+/** Finds the failures of starts, monitors and single fencings since the last check. */
+function reportBlocker(
+  node: NodeName,
+  levels: readonly FenceLevel[],
+  question: Question,
+): Blocker | null {
+  const evidence = evidenceOf(node, levels, question);
+  if (evidence === null || evidence.failedSinceMs === null) return null;
+  const remedy = "Repair the device, then run: quorate resource cleanup; quorate fence rehearse";
+  const at = { level: "checked", atMs: evidence.failedSinceMs } as const;
+  return blocker("device", { cause: evidence.detail, remedy }, at);
+}
+
+function evidenceOf(
+  node: NodeName,
+  levels: readonly FenceLevel[],
+  { cib, online, fences = [], drills, nowMs }: Question,
+): DeviceCheckRecord | null {
+  const sources = { cib, fences, drilled: drills?.fencings ?? [], online, levels };
+  return newestEvidence(node, lastDeviceCheck({ cib }, node), sources, nowMs);
 }
 
 /**

@@ -1,7 +1,24 @@
-import { type Cib, applyOperation, parseCib, serializeCib, withClusterStop } from "@quorate/cib";
-import { DEVICE_CHECK_ATTRIBUTE, formatDeviceCheck } from "@quorate/fencing-gateway";
+import {
+  type Cib,
+  applyOperation,
+  makeElement,
+  parseCib,
+  serializeCib,
+  withClusterStop,
+} from "@quorate/cib";
+import {
+  DEVICE_CHECK_ATTRIBUTE,
+  TARGET_REBOOTED,
+  formatDeviceCheck,
+} from "@quorate/fencing-gateway";
 import { finding } from "@quorate/health";
-import { type FenceRecord, changeNodeState, setNodeStatus } from "@quorate/replica";
+import {
+  type FenceRecord,
+  changeNodeState,
+  historyOf,
+  setNodeStatus,
+  withHistory,
+} from "@quorate/replica";
 import { schedule, simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
 import { expect, test } from "vitest";
 import type { DrillResults } from "../fence-state/drill-results.ts";
@@ -388,6 +405,72 @@ test.each<[string, Partial<ReadinessInput>, string]>([
     "yes",
   ],
 ])("the ledger: %s", (_, input, verdict) => expect(lossOfN1({}, input).verdict).toBe(verdict));
+
+/** Each report is `NODE OPERATION RC SECONDS_AGO`. The check of n1 passed 60 s ago. */
+function withDeviceHistory(reports: readonly string[], setup: Setup = {}): Cib {
+  const entries = reports.map((report, at) => {
+    const [node, operation = "", rc = "", ago] = report.split(" ");
+    const interval = operation === "monitor" ? "60000" : "0";
+    const time = String(NOW_MS / 1_000 - Number(ago));
+    const result = { "rc-code": rc, "op-status": "0", "exit-reason": rc === "0" ? "" : "refused" };
+    const call = { id: `op${at}`, "call-id": String(100 + at), "last-rc-change": time };
+    return { node, entry: makeElement("lrm_rsc_op", { ...call, operation, interval, ...result }) };
+  });
+  return NODES.reduce(
+    (cib, node) =>
+      changeNodeState(cib, node, (state) => {
+        const own = entries.filter((one) => one.node === node).map(({ entry }) => entry);
+        const pdu = makeElement(
+          "lrm_resource",
+          { id: "pdu", class: "stonith", type: "fence_any" },
+          own,
+        );
+        const others = historyOf(state).filter(({ attributes }) => attributes["id"] !== "pdu");
+        return withHistory(state, [...others, pdu]);
+      }),
+    running({ ...setup, attributes: { n1: REACHABLE } }),
+  );
+}
+
+test.each<[string, string[], string, FenceRecord[]?]>([
+  [
+    "starts that failed after the check",
+    ["n1 start 1 9", "n2 start 1 8", "n3 start 1 7"],
+    "failed",
+  ],
+  ["a failed monitor, and its stop", ["n2 start 0 99", "n2 monitor 1 9", "n2 stop 0 8"], "failed"],
+  ["a failure before the check", ["n2 start 1 61"], "reachable"],
+  ["a restart in the same second", ["n2 monitor 1 9", "n2 start 0 9"], "reachable"],
+  ["a failure in the second of the start", ["n2 start 0 9", "n2 monitor 1 9"], "failed"],
+  ["a later start on another node", ["n2 start 1 9", "n3 start 0 9"], "reachable"],
+  ["a later start only on the target", ["n2 start 1 9", "n1 start 0 8"], "failed"],
+  ["a failure only on the target", ["n1 start 1 9"], "reachable"],
+  ["a later fencing", ["n2 start 1 9"], "reachable", [attempt("n3", "succeeded")]],
+  ["a failed fencing after the check", [], "failed", [attempt("n3", "failed")]],
+  ["a cancelled fencing", [], "reachable", [{ ...attempt("n1", "unknown"), device: null }]],
+  [
+    "a reboot during a fencing",
+    [],
+    "reachable",
+    [{ ...attempt("n1", "unknown"), detail: TARGET_REBOOTED }],
+  ],
+  ["a failed fencing before the check", [], "reachable", [attempt("n1", "failed", 61_000)]],
+  [
+    "a start after a failed fencing",
+    ["n2 start 0 1"],
+    "reachable",
+    [attempt("n1", "failed", 9_000)],
+  ],
+])("the newest evidence about a device counts: %s", (_, reports, state, fences = []) => {
+  const { fencing, verdict } = lossOfN1({}, { cib: withDeviceHistory(reports), fences });
+  expect([fencing?.state, verdict]).toEqual([state, state === "failed" ? "no" : "yes"]);
+});
+
+test("a failed device is no obstacle while another can fence the node", () => {
+  const spare = `<primitive id="bmc" class="stonith" type="fence_any">${pairs("instance_attributes", "b", { pcmk_host_list: "n1" })}</primitive>`;
+  const cib = withDeviceHistory(["n2 start 1 9"], { resources: primitive("web") + spare });
+  expect(lossOfN1({}, { cib }).verdict).toBe("yes");
+});
 
 test("the evidence of a failover is that of its weakest part", () => {
   const setup = { constraints: PREFER_N2, attributes: { n1: REACHABLE } };

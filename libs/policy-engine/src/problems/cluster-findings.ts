@@ -26,7 +26,7 @@ import {
 } from "@quorate/health";
 import { type Replica, miswiringOfRun, runTitle } from "@quorate/replica";
 import { leaseBounds } from "@quorate/watchdog";
-import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
+import { deviceEvidence } from "../device-checks/check-schedule.ts";
 import { activeResources } from "../resource-state/active-resources.ts";
 import { changedHostKeys } from "../fence-state/changed-host-keys.ts";
 import { planQuery } from "../fence-state/fence-planning.ts";
@@ -47,7 +47,7 @@ export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Find
   const { cib, featureLevel, nodes } = replica;
   const basis = `${featureLevel} ${nodes.size}`;
   if (known.get(cib)?.basis !== basis) known.set(cib, { basis, found: setupFindings(replica) });
-  const ofTargets = fenceTargets(replica)
+  const ofTargets = fenceTargets(replica, wallMs)
     .flatMap((one) => [targetFinding(one, replica, wallMs), powerOnFinding(replica, one.node)])
     .filter((one) => one !== null);
   const copies = recordedCopies(replica);
@@ -69,7 +69,7 @@ export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Find
   ];
 }
 
-export function fenceTargets(replica: Replica): readonly FenceTarget[] {
+export function fenceTargets(replica: Replica, wallMs: WallMs): readonly FenceTarget[] {
   const { cib, nodes, view } = replica;
   const quarantined = [...nodes.keys()].filter((node) => quarantineGap(replica, node) !== null);
   // A miswired plug is reported even without fencing, because its problem may be the only alert
@@ -79,7 +79,9 @@ export function fenceTargets(replica: Replica): readonly FenceTarget[] {
     isIsolated: isIsolated(replica, node),
     quarantine: quarantineGap(replica, node),
     isLaterInQuarantine: node !== quarantined[0],
-    check: view.members.some((one) => one.node === node) ? lastDeviceCheck(replica, node) : null,
+    check: view.members.some((one) => one.node === node)
+      ? deviceEvidence(replica, node, wallMs)
+      : null,
   }));
 }
 
