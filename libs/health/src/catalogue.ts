@@ -598,7 +598,7 @@ export const OF_CLUSTER = {
   },
   "fencing/check": {
     about:
-      'a fence device failed its last check. It is still used, and its "off" counts as a fencing even for a running node',
+      'a fence device failed its last check, start, monitor or fencing. It is still used, and its "off" counts as a fencing even for a running node',
     summary: "{node} cannot be fenced: its fence device failed the last check",
     remedy: "For details, run `{command}`",
     command: "quorate fence rehearse",
