@@ -63,6 +63,8 @@ test("a changed key is critical, and stops the checks but no fencing", async () 
 
   await cluster.crash(victim);
   await expect.poll(() => cluster.nodeOf(0), wait).toBe(survivor);
+  expect(cluster.pdu.state()[cluster.outletOf(victim)]).toBe(false);
+  await cluster.powerOn(victim);
   await cluster.settled(NODES);
   await awaitReady();
 

@@ -1,7 +1,7 @@
 /**
  * Shares SSH host keys between this node's gateway and the cluster. It copies the replicated
- * document to the file that the gateway reads, and adds the gateway's newer records to the document.
- * A node therefore knows the key of a device that it has never contacted.
+ * document to the file that the gateway reads, and adds the gateway's newer records to the
+ * document. A node therefore knows the key of a device that it has never contacted.
  */
 import { type MonotonicMs, type Written, reasonOf } from "@quorate/core";
 import {

@@ -30,6 +30,7 @@ export type Dialogue = (
   plugs: readonly string[],
 ) => Promise<DeviceResult>;
 
+const KEY_CHANGED = "its SSH host key has changed, so no login was tried";
 /** The fraction of a run's timeout allowed for connecting and logging in. */
 const LOGIN_SHARE = 0.5;
 
@@ -111,7 +112,7 @@ async function logIn({
   } catch (error) {
     if (error instanceof WrongHostKey && learns) {
       const remedy = hostKeys.remedy({ device: run.device.id, address, key: error.key });
-      const detail = `its SSH host key has changed, so no login was tried. If the new key is genuine, ${remedy}`;
+      const detail = `${KEY_CHANGED}. If the new key is genuine, ${remedy}`;
       return err({ kind: "failed", detail, hasChangedHostKey: true });
     }
     const why = error instanceof Error ? error.message : "the login failed";

@@ -62,7 +62,10 @@ async function complete(line: string, { shell = "bash", status }: Asked = {}) {
 test.each([
   ["quorate stat", ["status"]],
   ["quorate gr", []],
-  ["quorate fence ", ["list", "rehearse", "history", "plan", "node", "confirm", "create"]],
+  [
+    "quorate fence ",
+    ["list", "rehearse", "history", "plan", "node", "confirm", "create", "accept-key"],
+  ],
   ["quorate fence node ", ["node1", "node2"]],
   ["quorate fence node node1 --of", ["--off"]],
   ["quorate resource cl", ["clone", "cleanup", "clear"]],
