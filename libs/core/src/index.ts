@@ -77,6 +77,7 @@ export {
   FEATURE_LEVEL,
   GUARDED_SNAPSHOTS_LEVEL,
   STATUS_ONLY_LEVEL,
+  MACHINE_IDENTITY_LEVEL,
   LOWEST_LEVEL,
   PREVIOUS_RELEASE,
   FIRST_LEVEL,
@@ -108,6 +109,7 @@ export {
   incidentId,
 } from "./event.ts";
 export type { ClusterEvent, EventSeverity } from "./event.ts";
+export { type MachineIdentity, compareMachines } from "./machine-identity.ts";
 export { compareAuthority } from "./ids.ts";
 export type {
   Authority,

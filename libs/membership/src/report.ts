@@ -128,6 +128,7 @@ function reportPeer(
     mutual: isMutual(peer, input.node),
     progress: peer.latest?.progress ?? null,
     ...(peer.latest?.version === undefined ? {} : { version: peer.latest.version }),
+    ...(peer.latest?.machine === undefined ? {} : { machine: peer.latest.machine }),
     links: peer.linkReports(input.nowMs),
     ...(crash === null ? {} : { crash }),
   };

@@ -2,7 +2,7 @@
  * The heartbeats that membership services exchange, and the reports that they give to local
  * services.
  */
-import type { BootId, MonotonicMs, NodeName, SessionId } from "@quorate/core";
+import type { BootId, MachineIdentity, MonotonicMs, NodeName, SessionId } from "@quorate/core";
 import type { KernelLine } from "./crash-reports/kernel-line.ts";
 import type { TestReceipt } from "./crash-reports/path-test.ts";
 import type { KeyRolloutReport } from "./key-rollout.ts";
@@ -72,6 +72,8 @@ export interface Beat {
   readonly delay?: Delay;
   /** The sender's Quorate version. Absent from ring and proxy heartbeats. */
   readonly version?: string;
+  /** Absent if the sender has none, and from ring and proxy heartbeats. */
+  readonly machine?: MachineIdentity;
   readonly progress: Progress;
   /**
    * "leaving" announces a planned departure. "daemon-down" marks a proxy heartbeat, which the
@@ -135,6 +137,8 @@ export interface PeerReport {
   readonly progress: Progress | null;
   /** The peer's Quorate version from its last heartbeat, if known. */
   readonly version?: string;
+  /** The machine of `bootId`, if known. */
+  readonly machine?: MachineIdentity;
   readonly links: readonly LinkReport[];
   /** Set if this node suspects the peer, and a kernel crash is the last thing that came from it. */
   readonly crash?: Crash;
@@ -177,6 +181,7 @@ export interface MembershipReport {
   readonly testReceipts?: readonly TestReceipt[];
   /** This node's Quorate version. */
   readonly version?: string;
+  readonly machine?: MachineIdentity;
 }
 
 /** The state of a cluster key rotation; see key-rollout.ts. */
@@ -193,6 +198,7 @@ export interface MembershipSelf {
   readonly session: SessionId;
   /** The Quorate version, if known. */
   readonly version?: string;
+  readonly machine?: MachineIdentity;
 }
 
 export interface MembershipConfig {

@@ -13,6 +13,7 @@ export type {
   MemberChange,
   OffTime,
   ResourceReason,
+  ProposedMember,
   ViewMember,
 } from "./state/command.ts";
 export type {
@@ -162,3 +163,4 @@ export { heldUuids } from "./state/held-disks.ts";
 export { hasOtherUuid, lastDisk } from "./state/last-disks.ts";
 export { holderDefinition } from "./state/holder-definitions.ts";
 export type { DoubtfulCopy, Rechecks } from "./state/ledger-notes.ts";
+export { forgetMachines } from "./state/node-machines.ts";

@@ -3,7 +3,13 @@ import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import type { CibOperation, CibSection } from "@quorate/cib";
 import type { Command } from "@quorate/replica";
 import type { Packet } from "@quorate/policy-engine";
-import { EVENT_SEVERITIES, type Authority, type ClusterEvent, isQuorateError } from "@quorate/core";
+import {
+  EVENT_SEVERITIES,
+  FEATURE_LEVEL,
+  type Authority,
+  type ClusterEvent,
+  isQuorateError,
+} from "@quorate/core";
 import type {
   ExecutorReply,
   ExecutorReport,
@@ -194,6 +200,11 @@ function maybeWithVersion<T extends object>(value: T): Arbitrary<T> {
     .map((version) => ({ ...value, version }))
     .chain((told) => fc.constantFrom(value, told));
 }
+/** Adds an optional `machine` field. */
+function maybeWithMachine<T extends object>(value: T): Arbitrary<T> {
+  const machines = [{ firmware: "f" }, { machineId: "m" }, { firmware: "f", machineId: "m" }];
+  return fc.constantFrom(value, ...machines.map((machine) => ({ ...value, machine })));
+}
 const hello = record({
   node: name,
   storeId: name,
@@ -265,7 +276,9 @@ const beatWithoutDelay: Arbitrary<Beat> = record({
   suspectedLives: values,
   progress,
   state: fc.constantFrom("up", "leaving", "daemon-down"),
-}).chain(maybeWithVersion);
+})
+  .chain(maybeWithVersion)
+  .chain(maybeWithMachine);
 const beat: Arbitrary<Beat> = fc
   .tuple(beatWithoutDelay, fc.option(record({ durationMs: nat, cause })))
   .map(([rest, delay]) => (delay === null ? rest : { ...rest, delay }));
@@ -292,9 +305,13 @@ const baseReport: Arbitrary<MembershipReport> = record({
           record({ link: name, silentMs: maybeNat, up: flag, lost: fromOne }),
         ),
       ),
-    }).chain(maybeWithVersion),
+    })
+      .chain(maybeWithVersion)
+      .chain(maybeWithMachine),
   ),
-}).chain(maybeWithVersion);
+})
+  .chain(maybeWithVersion)
+  .chain(maybeWithMachine);
 const membershipReport: Arbitrary<MembershipReport> = fc
   .tuple(
     baseReport,
@@ -514,9 +531,9 @@ const command: Arbitrary<Command> = fc.oneof(
     kind: fc.constant("view"),
     ...at,
     dc: name,
-    members: few(record({ node: name, bootId: name })),
+    members: few(record({ node: name, bootId: name }).chain(maybeWithMachine)),
     gone: few(gone),
-  }),
+  }).chain((view) => fc.constantFrom(view, { ...view, isRestored: true })),
   record({
     kind: fc.constant("joined"),
     ...at,
@@ -561,7 +578,7 @@ const command: Arbitrary<Command> = fc.oneof(
     outcome: fc.constantFrom("succeeded", "failed", "unknown"),
     device: maybe,
     detail: line,
-  }),
+  }).chain((ended) => fc.constantFrom(ended, { ...ended, hasHitOtherMachine: true })),
   record({
     kind: fc.constant("fenceEnded"),
     ...at,
@@ -573,6 +590,7 @@ const command: Arbitrary<Command> = fc.oneof(
   }),
   record({ kind: fc.constant("fenceConfirmed"), ...asked, target: name, by: line }),
   record({ kind: fc.constant("fenceConfirmed"), ...asked, target: name, by: line, refused: line }),
+  record({ kind: fc.constant("fenceConfirmed"), ...asked, target: name, by: line, bootId: name }),
   record({
     kind: fc.constant("transitionStarted"),
     ...at,
@@ -675,7 +693,7 @@ const command: Arbitrary<Command> = fc.oneof(
   record({
     kind: fc.constant("featureLevel"),
     ...asked,
-    level: fc.nat().map((n) => n + 1),
+    level: fc.integer({ min: 1, max: FEATURE_LEVEL }),
     by: line,
   }),
   record({ kind: fc.constant("document"), ...asked, name, expected: nat, text: line, by: line }),

@@ -18,6 +18,7 @@ import {
   openSignalFiles,
   programVersion,
   readBootId,
+  readMachineIdentity,
   readRoster,
   serveRpc,
   serviceAddress,
@@ -88,15 +89,21 @@ async function start(
   const { config, log, clock } = options;
   const readiness = createReadiness(["beats"]);
   const links = linkNames(config);
-  const [keys, bootId, roster] = await Promise.all([
+  const [keys, bootId, machine, roster] = await Promise.all([
     openHeartbeatKeys({ config, log, clock }),
     readBootId(config.paths.bootId),
+    readMachineIdentity({ bootId: config.paths.bootId }),
     readRoster(config.paths).catch(() => null),
   ]);
   closers.push(() => keys.close());
   const version = programVersion();
   const session = randomBytes(8).toString("hex");
-  const self = { bootId, session, ...(version === "" ? {} : { version }) };
+  const self = {
+    bootId,
+    session,
+    ...(version === "" ? {} : { version }),
+    ...(machine === null ? {} : { machine }),
+  };
   const { beatIntervalMs, deadTimeMs } = config.membership;
   const names = roster?.names ?? null;
   const voters = names ?? config.nodes.map(({ name }) => name);

@@ -103,6 +103,9 @@ export function applyFenceEnded(
   const elapsedMs = String(atMs - record.startedAtMs);
   const data = { fenceId, action, gateway, reason, device: device ?? "", detail, elapsedMs };
   if (outcome !== "succeeded") {
+    const node = replica.nodes.get(record.target);
+    if (command.hasHitOtherMachine === true && node?.bootId === record.bootId)
+      replica.nodes.set(record.target, { ...node, hasHitOtherMachine: true });
     // The attempt was cancelled, or has become needless, so nobody has to act
     const isNeedless = isAlreadyFenced(replica, record);
     if (isNeedless && replica.featureLevel >= DEVICE_DESCRIPTION_LEVEL)
@@ -151,7 +154,7 @@ function isAlreadyFenced(
 
 /**
  * Applies an administrator's confirmation that a node is off. The confirmation is rejected if the
- * node is a member, because a member is evidently running.
+ * node is a member, because a member is evidently running, unless it names the member's boot.
  */
 export function applyFenceConfirmed(
   replica: Replica,
@@ -164,7 +167,7 @@ export function applyFenceConfirmed(
   const record = replica.nodes.get(target);
   if (record === undefined)
     return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no node ${target}` } };
-  if (record.condition === "member") {
+  if (record.condition === "member" && command.bootId !== record.bootId) {
     return {
       events: [],
       error: {

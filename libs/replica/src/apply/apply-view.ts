@@ -30,6 +30,7 @@ import { countFailure } from "./apply-results.ts";
 import { takeUnreportedFailures } from "./unreported-failures.ts";
 import { markLocally } from "../state/local-marks.ts";
 import { noteLostCopies } from "../state/lost-copies.ts";
+import { forgetMachines, recordMachine } from "../state/node-machines.ts";
 import { reasonFields } from "../state/node-reason.ts";
 import type { Command, LostNode } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
@@ -81,8 +82,13 @@ export function applyView(
   if (replica.featureLevel < INTERLOCK_LEVEL && before.dc !== command.dc) seedMigrations(replica);
   replica.cib = withConfiguredNodes(replica.cib, [...replica.nodes.keys()]);
   for (const gone of command.gone) events.push(...removeNode(replica, gone, command.atMs));
-  for (const member of command.members) events.push(...admitNode(replica, member, command.atMs));
-  replica.view = { id: index, dc: command.dc, members: command.members, atMs: command.atMs };
+  if (command.isRestored === true) forgetMachines(replica.nodes);
+  for (const member of command.members) {
+    events.push(...admitNode(replica, member, command.atMs));
+    recordMachine(replica.nodes, member);
+  }
+  const members = command.members.map(({ node, bootId }) => ({ node, bootId }));
+  replica.view = { id: index, dc: command.dc, members, atMs: command.atMs };
   replica.cib = withDc(replica.cib, command.dc);
   if (command.members.length === 0) replica.cib = withLeftBoots(replica.cib, before.members);
   if (before.dc !== command.dc) {
@@ -225,17 +231,19 @@ function admitNode(
   // view removes it (decision "Recovery").
   if (hasFenceIntent(replica, { node, bootId })) return [];
   const newLife = record.bootId !== bootId;
-  const { session, reportSequence, order, counted, cleaned } = newLife ? newNodeRecord() : record;
+  const known = newLife ? newNodeRecord() : record;
+  const { session, reportSequence, order, counted, cleaned, machine } = known;
   const kept = {
     session,
     reportSequence,
     ...(order === undefined ? {} : { order }),
     ...(counted === undefined ? {} : { counted }),
     ...(cleaned === undefined ? {} : { cleaned }),
+    ...(machine === undefined ? {} : { machine }),
   };
   replica.nodes.set(node, { condition: "member", bootId, ...kept, reason: "", sinceMs: atMs });
   if (newLife && record.condition !== "left") noteLostCopies(replica, node);
-  // A new boot id proves that the previous boot's resources have stopped, even without fencing.
+  // The DC admits a new boot only if it proves that the previous boot's resources have stopped
   if (newLife && record.bootId !== null) releaseNode(replica, node);
   replica.cib = changeNodeState(replica.cib, node, (state) =>
     setNodeStatus(

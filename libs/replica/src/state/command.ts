@@ -8,6 +8,7 @@ import type {
   ClusterEvent,
   EventSeverity,
   LogIndex,
+  MachineIdentity,
   NodeName,
   ResourceId,
   SessionId,
@@ -25,6 +26,11 @@ import type { RunChange } from "./rolling-run.ts";
 export interface ViewMember {
   readonly node: NodeName;
   readonly bootId: BootId;
+}
+
+/** A member as the DC proposes it. `machine` needs `MACHINE_IDENTITY_LEVEL`. */
+export interface ProposedMember extends ViewMember {
+  readonly machine?: MachineIdentity;
 }
 
 /** A node that leaves the view, with the reason for its removal. */
@@ -87,8 +93,10 @@ export type Command =
       readonly kind: "view";
       readonly atMs: WallMs;
       readonly dc: NodeName;
-      readonly members: readonly ViewMember[];
+      readonly members: readonly ProposedMember[];
       readonly gone: readonly LostNode[];
+      /** The cluster was restored onto other machines, so the recorded ones are forgotten. */
+      readonly isRestored?: true;
     }
   /**
    * An executor has accepted the DC. The operation history that the executor reported replaces the
@@ -159,6 +167,8 @@ export type Command =
       readonly isIsolated?: true;
       /** Present if the fencing was timed. From feature level 6 on. */
       readonly offTime?: OffTime;
+      /** The devices switched off another machine with the target's name. From level 10 on. */
+      readonly hasHitOtherMachine?: true;
     }
   /** Advances or records a drill: see drill-state.ts. */
   | {
@@ -180,6 +190,11 @@ export type Command =
        * value is the reason. Requests of any kind are rejected this way: see rejection-entry.ts.
        */
       readonly refused?: string;
+      /**
+       * The boot that is off, which may still be a member. The leader sets it if another machine
+       * answers under the name. From level 10 on.
+       */
+      readonly bootId?: BootId;
     }
   | {
       readonly kind: "transitionStarted";

@@ -9,6 +9,7 @@ import {
   type BootId,
   type ClusterEvent,
   type LogIndex,
+  type MachineIdentity,
   type NodeName,
   type ResourceId,
   type SessionId,
@@ -49,6 +50,10 @@ export type NodeCondition = "pending" | "member" | "lost" | "fencing" | "fenced"
 export interface NodeRecord {
   readonly condition: NodeCondition;
   readonly bootId: BootId | null;
+  /** The machine of `bootId`, if known (node-machines.ts). */
+  readonly machine?: MachineIdentity;
+  /** Set once a fencing of this boot has switched off another machine with the node's name. */
+  readonly hasHitOtherMachine?: true;
   /**
    * The id of the executor process that most recently accepted a DC during the node's current boot,
    * or null if none has.

@@ -34,6 +34,7 @@ import {
 } from "@quorate/setup";
 import { z } from "zod";
 import type { BusTlsFiles, TlsFiles } from "../bus/bus-link.ts";
+import { KERNEL_BOOT_ID } from "../files/read-machine-identity.ts";
 
 export type DeepReadonly<T> = T extends readonly (infer E)[]
   ? readonly DeepReadonly<E>[]
@@ -178,7 +179,7 @@ export const configSchema: z.ZodType<QuorateConfig> = z.strictObject({
     .strictObject({
       data: path().default(DATA_DIRECTORY),
       run: path().default("/run/quorate"),
-      bootId: path().default("/proc/sys/kernel/random/boot_id"),
+      bootId: path().default(KERNEL_BOOT_ID),
       keyFile: path().default("/etc/quorate/keys/cluster.key"),
       ocfRoot: path().default("/usr/lib/ocf"),
       ocfAgents: paths(1).default(["/usr/lib/ocf/resource.d"]),

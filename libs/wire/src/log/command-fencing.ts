@@ -63,6 +63,7 @@ export function fenceEndedToProto(command: FenceEnded): FenceEndedProto {
     detail: command.detail,
     isolated: command.isIsolated === true,
     offTime: command.offTime ?? null,
+    hasHitOtherMachine: command.hasHitOtherMachine === true,
   };
 }
 
@@ -76,6 +77,7 @@ export function fenceEndedFromProto(proto: FenceEndedProto, atMs: WallMs): Fence
     detail: proto.detail,
     ...(proto.isolated ? { isIsolated: true } : {}),
     ...(proto.offTime === undefined || proto.offTime === null ? {} : { offTime: proto.offTime }),
+    ...(proto.hasHitOtherMachine && { hasHitOtherMachine: true }),
   };
 }
 
@@ -85,12 +87,13 @@ export function fenceConfirmedToProto(command: FenceConfirmed): FenceConfirmedPr
     target: text(command.target, inConfirmed("target")),
     by: command.by,
     refused: command.refused,
+    bootId: command.bootId,
   };
 }
 
 export function fenceConfirmedFromProto(proto: FenceConfirmedProto, atMs: WallMs): FenceConfirmed {
   const requestId = text(proto.requestId, inConfirmed("request_id"));
-  const { by, refused } = proto;
+  const { by, refused, bootId = null } = proto;
   return {
     kind: "fenceConfirmed",
     atMs,
@@ -98,5 +101,6 @@ export function fenceConfirmedFromProto(proto: FenceConfirmedProto, atMs: WallMs
     target: text(proto.target, inConfirmed("target")),
     by,
     ...(refused === undefined || refused === null ? {} : { refused }),
+    ...(bootId === null ? {} : { bootId }),
   };
 }

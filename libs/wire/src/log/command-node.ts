@@ -11,6 +11,7 @@ import {
   type ViewProto,
 } from "../gen/quorate/policy/v1/command.ts";
 import { grantFromProto, grantToProto } from "./grant.ts";
+import { machineFieldFromProto, machineToProto } from "../services/machine-identity.ts";
 import { operationResultFromProto, operationResultToProto } from "../services/operation.ts";
 import { count, duration32, enumTable, fieldsOf, text } from "../wire-field.ts";
 import type { EnumTable } from "../wire-field.ts";
@@ -33,10 +34,12 @@ const losses: EnumTable<LostNode["how"], LossKindProto> = enumTable({
 export function viewToProto(command: View): ViewProto {
   return {
     dc: text(command.dc, inView("dc")),
-    members: command.members.map(({ node, bootId }) => ({
+    members: command.members.map(({ node, bootId, machine }) => ({
       node: text(node, inMember("node")),
       bootId: text(bootId, inMember("boot_id")),
+      machine: machineToProto(machine),
     })),
+    isRestored: command.isRestored === true,
     gone: command.gone.map(({ node, reason, how, silentMs = 0, kernelLog = null }) => ({
       node: text(node, inLost("node")),
       reason,
@@ -52,10 +55,12 @@ export function viewFromProto(proto: ViewProto, atMs: WallMs): View {
     kind: "view",
     atMs,
     dc: text(proto.dc, inView("dc")),
-    members: proto.members.map(({ node, bootId }) => ({
+    members: proto.members.map(({ node, bootId, machine }) => ({
       node: text(node, inMember("node")),
       bootId: text(bootId, inMember("boot_id")),
+      ...machineFieldFromProto(machine),
     })),
+    ...(proto.isRestored && { isRestored: true }),
     gone: proto.gone.map(({ node, reason, how, silentMs, kernelLog = null }) => ({
       node: text(node, inLost("node")),
       reason,

@@ -19,6 +19,7 @@ import {
   text,
 } from "../wire-field.ts";
 import type { EnumTable } from "../wire-field.ts";
+import { machineFieldFromProto, machineToProto } from "./machine-identity.ts";
 import { delayFromProto, delayToProto } from "./near-miss.ts";
 
 const at = fieldsOf("Beat");
@@ -62,6 +63,7 @@ export function heartbeatToProto(beat: Beat): BeatProto {
     pauseMs: count(beat.pauseMs ?? 0, at("pause_ms")),
     delay: beat.delay === undefined ? null : delayToProto(beat.delay),
     version: beat.version ?? "",
+    machine: machineToProto(beat.machine),
     progress: progressToProto(beat.progress),
     state: states.toProto(beat.state, at("state")),
     mode: beat.mode === undefined ? null : MODES[beat.mode],
@@ -85,6 +87,7 @@ function heartbeatFromProto(proto: BeatProto): Beat {
     ...(proto.pauseMs === 0 ? {} : { pauseMs: proto.pauseMs }),
     ...(proto.delay === null ? {} : { delay: delayFromProto(proto.delay) }),
     ...(proto.version === "" ? {} : { version: proto.version }),
+    ...machineFieldFromProto(proto.machine),
     progress: progressFromProto(present(proto.progress, at("progress"))),
     state: states.fromProto(proto.state, at("state")),
     ...(mode === undefined ? {} : { mode }),

@@ -11,6 +11,7 @@ import {
 } from "../gen/quorate/membership/v1/membership.ts";
 import { PartProto } from "../gen/quorate/membership/v1/membership_service.ts";
 import { progressFromProto, progressToProto } from "./heartbeat.ts";
+import { machineFieldFromProto, machineToProto } from "./machine-identity.ts";
 import { nearMissFromProto, nearMissToProto } from "./near-miss.ts";
 import { count, enumTable, fieldsOf, optionalMilliseconds, present, text } from "../wire-field.ts";
 import type { EnumTable } from "../wire-field.ts";
@@ -62,6 +63,7 @@ export function membershipReportToProto(report: MembershipReport): MembershipRep
     strangers: report.strangers ?? [],
     key: report.key === undefined ? null : keyToProto(report.key),
     version: report.version ?? "",
+    machine: machineToProto(report.machine),
     nearMisses: (report.nearMisses ?? []).map(nearMissToProto),
     diskWaitMs: count(report.diskWaitMs ?? 0, at("disk_wait_ms")),
     isIdle: report.isIdle ?? null,
@@ -88,6 +90,7 @@ export function membershipReportFromProto(
       : { nearMisses: given.nearMisses.map(nearMissFromProto) }),
     ...(key === null ? {} : { key: keyFromProto(key) }),
     ...(version === "" ? {} : { version }),
+    ...machineFieldFromProto(given.machine),
     ...(given.diskWaitMs === 0 ? {} : { diskWaitMs: given.diskWaitMs }),
     ...(given.isIdle === true ? { isIdle: true } : {}),
     ...(given.testReceipts.length === 0 ? {} : { testReceipts: given.testReceipts }),
@@ -125,6 +128,7 @@ function peerToProto(peer: PeerReport): PeerReportProto {
     heardBy: peer.heardBy,
     progress: peer.progress === null ? null : progressToProto(peer.progress),
     version: peer.version ?? "",
+    machine: machineToProto(peer.machine),
     crash: peer.crash ?? null,
     links: peer.links.map(({ link, silentMs, up, lost = 0 }) => ({
       link: text(link, inLink("link")),
@@ -147,6 +151,7 @@ function peerFromProto(proto: PeerReportProto): PeerReport {
     heardBy: proto.heardBy,
     progress: proto.progress === null ? null : progressFromProto(proto.progress),
     ...(proto.version === "" ? {} : { version: proto.version }),
+    ...machineFieldFromProto(proto.machine),
     ...(proto.crash === null ? {} : { crash: proto.crash }),
     links: proto.links.map(({ link, silentMs, up, lost }) => ({
       link: text(link, inLink("link")),

@@ -1,0 +1,23 @@
+/** Records on which machine each node's known boot runs. Source: docs/adr/0022-nodes-come-and-go.md. */
+import type { NodeName } from "@quorate/core";
+import type { ProposedMember } from "./command.ts";
+import type { NodeRecord } from "./replica.ts";
+
+/** An id that was read earlier in the same boot is kept, even if it is now unreadable. */
+export function recordMachine(
+  nodes: Map<NodeName, NodeRecord>,
+  { node, bootId, machine }: ProposedMember,
+): void {
+  const record = nodes.get(node);
+  if (machine === undefined || record?.bootId !== bootId) return;
+  nodes.set(node, { ...record, machine: { ...record.machine, ...machine } });
+}
+
+/** Lets the next boot of these nodes count as a reboot, on whichever machine it runs. */
+export function forgetMachines(
+  nodes: Map<NodeName, NodeRecord>,
+  names: readonly NodeName[] = [...nodes.keys()],
+): void {
+  for (const [node, { machine: _forgotten, ...record }] of nodes)
+    if (names.includes(node)) nodes.set(node, record);
+}
