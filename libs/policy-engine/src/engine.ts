@@ -17,7 +17,12 @@ import type { EngineConfig } from "./io/engine-config.ts";
 import type { StoredIdentity } from "./io/store-identity.ts";
 import { membersOf } from "./consensus/member-identity.ts";
 import type { RecoveryPlan } from "./consensus/recovery.ts";
-import { mayStillRun } from "./consensus/peer-store-id-tracker.ts";
+import {
+  type BootDoubt,
+  type HeardBoot,
+  type HeardStore,
+  doubtAboutBoot,
+} from "./node-state/new-boot.ts";
 import type { Electorate } from "./consensus/voters.ts";
 import { Witness } from "./consensus/witness.ts";
 import type { LeaseQuorum } from "./consensus/lease-quorum.ts";
@@ -226,17 +231,24 @@ export class Engine {
     return this.#raftOutput.isInTransition;
   }
 
-  /**
-   * Nodes whose name a new machine may have taken while the old machine may still run resources.
-   */
+  /** Nodes that answer with another store, while their known boots may still run resources. */
   get possiblyReplaced(): readonly NodeName[] {
-    const { observations, stores } = this.#parts;
     const reachable = (this.report?.peers ?? []).filter(({ state }) => state === "alive");
-    const { tickedAtMs } = observations;
-    return reachable
-      .filter((peer) => peer.bootId !== null && mayStillRun(this.replica, peer))
-      .map(({ node }) => node)
-      .filter((node) => stores.of(node, tickedAtMs) === "other");
+    return this.#inDoubt(reachable, "other-store");
+  }
+
+  /** Nodes that were last heard from another machine, while the previous one may still run. */
+  get onOtherMachines(): readonly NodeName[] {
+    const { report } = this;
+    return this.#inDoubt(report === null ? [] : [report, ...report.peers], "other-machine");
+  }
+
+  #inDoubt(boots: readonly HeardBoot[], doubt: BootDoubt): readonly NodeName[] {
+    const { observations, stores } = this.#parts;
+    const storeOf = (node: NodeName): HeardStore => stores.of(node, observations.tickedAtMs);
+    return boots
+      .filter((boot) => doubtAboutBoot(this.replica, boot, storeOf(boot.node)) === doubt)
+      .map(({ node }) => node);
   }
 
   recoveryPlan(nowMs: number): RecoveryPlan {

@@ -27,7 +27,7 @@ import {
   unmonitoredFindings,
 } from "@quorate/health";
 import type { ClusterState } from "@quorate/scheduler";
-import { anotherMachineText } from "./consensus/peer-store-id-tracker.ts";
+import { otherMachineText, otherStoreText } from "./node-state/new-boot.ts";
 import { staleStoreText } from "./consensus/stale-store.ts";
 import type { Engine } from "./engine.ts";
 import type { Outlook } from "./explain/local-status-view.ts";
@@ -110,7 +110,8 @@ function* runningFindings(snapshot: StatusSnapshot): Iterable<Finding> {
   if (staleStoreWhy !== "") yield finding("old-store", { node, cause: staleStoreWhy });
   for (const cause of [
     bootstrapWhy,
-    ...engine.possiblyReplaced.map(anotherMachineText),
+    ...engine.onOtherMachines.map(otherMachineText),
+    ...engine.possiblyReplaced.map(otherStoreText),
     electorate.listWarning,
   ])
     if (cause !== "") yield finding("membership", { cause });

@@ -1,5 +1,13 @@
 /** The interface of a simulated node that its services, its clients and the checkers use. */
-import type { BootId, ClusterEvent, Log, NodeName, SessionId, Time } from "@quorate/core";
+import type {
+  BootId,
+  MachineIdentity,
+  ClusterEvent,
+  Log,
+  NodeName,
+  SessionId,
+  Time,
+} from "@quorate/core";
 import type { Position } from "@quorate/notifier";
 import type {
   Answer,
@@ -17,6 +25,7 @@ export interface Machine {
   readonly name: NodeName;
   /** The id of the current boot, or of the last boot if the machine is off. */
   readonly bootId: BootId;
+  readonly identity: MachineIdentity;
   readonly powered: boolean;
   /** True if the node has been unfenced since it booted. */
   readonly isUnfenced: boolean;

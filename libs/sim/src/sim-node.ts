@@ -7,6 +7,7 @@ import {
   type Authority,
   type BootId,
   type Log,
+  type MachineIdentity,
   type NodeName,
   type SessionId,
   type Time,
@@ -52,6 +53,8 @@ export class SimNode implements Machine {
   #bufferedSinceMs: number | null = null;
   /** The services' log, which is included in the trace printed for a failing seed. */
   readonly log: Log;
+  /** Change it only while the machine is off. */
+  identity: MachineIdentity;
   powered = false;
   canSpawn = true;
   /** Has an effect only after `Bus.modelServers`. */
@@ -73,6 +76,7 @@ export class SimNode implements Machine {
     this.name = name;
     this.#world = world;
     this.listed = listed;
+    this.identity = { firmware: `machine-${name}` };
     this.#disk = new NodeDisk(this.#emptyStore());
     this.clock = new MachineClock(world.queue);
     this.agents = new Agents(this.clock, world.prng);
@@ -282,6 +286,12 @@ export class SimNode implements Machine {
     const records = [...disk.executor].map(([key, value]) => recordedAuthority({ key, value }));
     this.#world.checker.otherDisk(this.name, records.find((one) => one !== null) ?? null);
     return before;
+  }
+
+  /** Moves the disk to a machine with another firmware UUID. Call while the machine is off. */
+  swapMachine(): void {
+    this.identity = { firmware: `machine-${this.name}-${this.#world.nextNumber()}` };
+    this.#world.heard.exchanged(this);
   }
 
   /** Restarts the policy-engine with an empty store. The other services keep running. */

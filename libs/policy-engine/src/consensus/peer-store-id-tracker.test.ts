@@ -1,7 +1,5 @@
-import { emptyCib, parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
-import { type NodeCondition, createReplica, newNodeRecord } from "@quorate/replica";
-import { type SenderStore, PeerStores, mayStillRun } from "./peer-store-id-tracker.ts";
+import { type SenderStore, PeerStores } from "./peer-store-id-tracker.ts";
 
 const BOOT_MS = 100_000;
 const NOW_MS = 120_000;
@@ -46,27 +44,3 @@ test.each<{ name: string; seen: Partial<Record<SenderStore, number>>; want: stri
     stores.note("b", senderStore as SenderStore, atMs);
   expect(stores.of("b", NOW_MS)).toBe(want);
 });
-
-const UNFENCED = `<cib admin_epoch="0" epoch="0" num_updates="0"><configuration><crm_config>
-  <cluster_property_set id="o"><nvpair id="f" name="stonith-enabled" value="false"/></cluster_property_set>
-  </crm_config><nodes/><resources/><constraints/></configuration><status/></cib>`;
-
-test.each<{ condition: NodeCondition; heard: string | null; fencing?: false; want: boolean }>([
-  { condition: "lost", heard: "b2", want: true },
-  { condition: "fencing", heard: "b2", want: true },
-  { condition: "lost", heard: null, want: true },
-  { condition: "lost", heard: "b1", want: false },
-  { condition: "fenced", heard: "b2", want: false },
-  { condition: "left", heard: "b2", want: false },
-  { condition: "member", heard: "b2", want: false },
-  { condition: "lost", heard: "b2", fencing: false, want: false },
-])(
-  "$condition, with heartbeats from $heard: may still run: $want",
-  ({ condition, heard, fencing, want }) => {
-    const parsed = parseCib(UNFENCED);
-    if (!parsed.ok) throw new Error("the test CIB is invalid");
-    const replica = createReplica(["b"], fencing === false ? parsed.value.cib : emptyCib());
-    replica.nodes.set("b", { ...newNodeRecord(), condition, bootId: "b1" });
-    expect(mayStillRun(replica, { node: "b", bootId: heard })).toBe(want);
-  },
-);

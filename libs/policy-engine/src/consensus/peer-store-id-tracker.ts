@@ -1,14 +1,7 @@
-/**
- * Tracks which store each peer uses in its current boot. A new boot id proves that the previous
- * boot has ended only if both boots are on the same machine. Someone may have set up another
- * machine with the same name while the old machine is silent but still running. The store id
- * distinguishes the two machines.
- */
+/** Tracks which store each peer uses in its current boot, for node-state/new-boot.ts. */
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
-import { isFencingEnabled } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
-import { type Replica, allHolders } from "@quorate/replica";
-import { leftRunning } from "../node-state/stopped-nodes.ts";
+import type { HeardStore } from "../node-state/new-boot.ts";
 
 /**
  * The store that a packet's sender uses. `known`: the store in the member list. `copy`: a copy or
@@ -61,7 +54,7 @@ export class PeerStores {
    * boot. A copied store is recognisable only at first and then looks like the original, so one
    * sighting makes the result `other` for the whole boot.
    */
-  of(node: NodeName, nowMs: MonotonicMs): "known" | "other" | null {
+  of(node: NodeName, nowMs: MonotonicMs): HeardStore {
     const sinceMs = this.#boots.get(node)?.sinceMs ?? nowMs;
     const last = (senderStore: SenderStore): MonotonicMs =>
       this.#seenAtMs[senderStore].get(node) ?? Number.NEGATIVE_INFINITY;
@@ -70,38 +63,4 @@ export class PeerStores {
     if (nowMs - last("other") < PRESENT_MS) return last("other") >= sinceMs ? "other" : null;
     return last("known") >= sinceMs ? "known" : null;
   }
-}
-
-/**
- * True if a boot that was declared lost, or that holds resources, may still be running: it
- * is not confirmed off, and the node's heartbeats now carry a different boot id (`heard`).
- */
-export function mayStillRun(
-  { nodes, cib, ledger, view }: Pick<Replica, "cib" | "nodes" | "ledger" | "view">,
-  { node, bootId: heard }: { readonly node: NodeName; readonly bootId: BootId | null },
-): boolean {
-  const { condition = "pending", bootId = null } = nodes.get(node) ?? {};
-  if (bootId === null || bootId === heard) return false;
-  if (condition === "left") return leftRunning({ nodes, ledger }, node).length > 0;
-  // A cold start takes members out of the view. They are exempt, so that a restored cluster starts
-  const isOpen =
-    condition === "member"
-      ? view.members.some((one) => one.node === node) &&
-        allHolders(ledger).some((one) => one.node === node)
-      : condition === "lost" || condition === "fencing";
-  // Without fencing, the resources of a lost node start elsewhere anyway
-  return isOpen && isFencingEnabled(cib.root);
-}
-
-/**
- * Returns the warning that another machine may have taken the node's name. The warning appears in
- * the status, and when a user tries to admit that machine.
- */
-export function anotherMachineText(node: NodeName): string {
-  return (
-    `${node} may now be a different machine: its store is not the one that the cluster knows. ` +
-    "The previous machine may still run resources, so they stay down until it is known to be off. " +
-    `Power it off with \`quorate fence node ${node} --off\`. If you have checked that it is off, stop ` +
-    `the services on the new machine and run on another node: quorate fence confirm ${node}`
-  );
 }

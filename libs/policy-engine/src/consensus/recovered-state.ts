@@ -9,14 +9,14 @@
  * ahead because event ids are built from log indexes. Source: docs/adr/0023.
  */
 import { WATCHDOG_ATTRIBUTE, type XmlElement } from "@quorate/cib";
-import { type BootId, type LogIndex, type NodeName, type WallMs } from "@quorate/core";
+import { type LogIndex, type NodeName, type WallMs } from "@quorate/core";
 import {
-  type NodeRecord,
   type Replica,
   asLost,
   reasonFields,
   changeNodeState,
   draft,
+  forgetMachines,
   markDisplaced,
   newNodeRecord,
   transientAttributes,
@@ -64,6 +64,8 @@ export function recoverState(
   const others = nodesCutOff(replica, node);
   const index = replica.applied + LEAP;
   for (const name of others) cutOff(replica, name, recovery);
+  // The store may have been moved to another machine
+  forgetMachines(replica.nodes, [node]);
   const before = replica.roster?.members ?? membersOf(identity) ?? {};
   const members = Object.fromEntries([
     [node, { storeId: identity.storeId, votes: true }],
@@ -108,15 +110,6 @@ function cutOff(replica: Replica, name: NodeName, { atMs }: Recovery): void {
 function withoutNotice(state: XmlElement): XmlElement {
   const attributes = new Map(transientAttributes(state));
   return attributes.delete(WATCHDOG_ATTRIBUTE) ? withTransientAttributes(state, attributes) : state;
-}
-
-/**
- * True if the node's current boot may be on another machine with the same name. Normally a new boot
- * id proves that the previous boot has ended, but not for a node that `quorate recover` removed
- * from the voters.
- */
-export function mayBeAnother({ isCutOff, bootId }: NodeRecord, currentBootId: BootId): boolean {
-  return isCutOff === true && bootId !== currentBootId;
 }
 
 /** Returns the time of the newest change in this store. */

@@ -40,6 +40,8 @@ import { LeadershipTransfer } from "./view/leadership-transfer.ts";
 import { ClusterStop, type DcActivity } from "./view/cluster-stop.ts";
 import { CrashLoops } from "./view/crash-loops.ts";
 import { Readmission } from "./view/readmission.ts";
+import { judgeRestore } from "./view/restored-cluster.ts";
+import { isOtherMachine } from "../node-state/new-boot.ts";
 import { SchedulerTrigger } from "./transition/scheduler-trigger.ts";
 import { isClusterStopped } from "../node-state/stopped-cluster.ts";
 import { isProblemNote } from "../problems/store-problems-in-attributes.ts";
@@ -477,9 +479,15 @@ export class Dc {
     const { unclaimed } = executors;
     if (report === null || !report.connectedQuorum || liveness.clock.isReportStale) return;
     liveness.update();
+    const { isRestored, awaited } = judgeRestore(this.#replica, report, liveness.isColdStart);
+    this.#awaited = awaited;
+    if (awaited.length > 0) return;
+    // A DC is always in its own view, which would free the resources of the previous machine
+    if (!isRestored && isOtherMachine(this.#replica, report))
+      return leading.transfer.handOverAsOutsider(report, time);
     leading.crashLoops.update(time);
     const emptyView = clusterStop.advance(report, this.#activity(leading), time);
-    if (clusterStop.needsSuccessor(report)) leading.transfer.handOverStart(report, time);
+    if (clusterStop.needsSuccessor(report)) leading.transfer.handOverAsOutsider(report, time);
     if (emptyView !== null) return void this.#changeView(leading, emptyView, time);
     this.#considerTransfer(leading, report, time);
     const proposal = proposeView({
@@ -494,6 +502,7 @@ export class Dc {
       contradicted: this.#fencedNodes.contradicted,
       closed: clusterStop.holdsMembers ? new Set() : executors.closed,
       rules: this.#config,
+      isRestored,
     });
     this.#awaited = proposal.awaited;
     const change = suspectMembers.update(report, unclaimed, time);
@@ -544,14 +553,21 @@ export class Dc {
   #changeView(leading: Leading, proposal: ViewProposal, time: Time): boolean {
     if (leading.viewProposedAtMs !== null) return true;
     const { node: dc } = this.#config;
-    const { members, gone } = proposal;
+    const { members, gone, isRestored } = proposal;
     const isOwn = leading.executors.authority !== null;
     const isNeeded = !isOwn || leading.clusterStop.needsView || leading.executors.needsView;
     if (!isNeeded && !viewDiffers(proposal, this.#replica, dc)) return false;
     leading.viewProposedAtMs = time.nowMs;
     this.#emit({
       kind: "propose",
-      command: { kind: "view", atMs: time.wallMs, dc, members, gone },
+      command: {
+        kind: "view",
+        atMs: time.wallMs,
+        dc,
+        members,
+        gone,
+        ...(isRestored && { isRestored }),
+      },
     });
     return true;
   }

@@ -2,6 +2,7 @@
  * Guards `quorate fence confirm`. A node cannot be confirmed off while any peer can reach it, or if
  * the command was run on that same node. Each node checks its own clients' requests, and the leader
  * checks again before committing, because only the leader is sure to reach a majority.
+ * They skip the guard while another machine answers under the name (node-state/new-boot.ts).
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";

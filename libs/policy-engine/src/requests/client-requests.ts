@@ -16,7 +16,8 @@ import type { EngineConfig } from "../io/engine-config.ts";
 import type { MemberChanges } from "./member-changes.ts";
 import { membersOf } from "../consensus/member-identity.ts";
 import type { LocalStore } from "../consensus/local-store.ts";
-import { type PeerStores, mayStillRun } from "../consensus/peer-store-id-tracker.ts";
+import type { PeerStores } from "../consensus/peer-store-id-tracker.ts";
+import { doubtAboutBoot, isOtherMachine, runningBoots } from "../node-state/new-boot.ts";
 import type { Packet } from "../io/packet.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
 import { type Command, type CommandOutcome, type Replica, cleanupRefusal } from "@quorate/replica";
@@ -98,12 +99,26 @@ export class ClientRequests {
     if (command.kind === "cursor") return this.#forwardCursor(requestId, command, time);
     if (outsideWhy !== "")
       return out.refuse(requestId, { code: "QUORATE_UNSAFE", message: outsideWhy });
-    const { twoNode, observations } = this.#options;
-    const refused = command.kind === "fenceConfirmed" ? twoNode.confirm(command, time) : null;
+    const { observations } = this.#options;
+    const refused = command.kind === "fenceConfirmed" ? this.#confirmAlone(command, time) : null;
     if (refused !== null)
       return out.refuse(requestId, { code: "QUORATE_UNSAFE", message: refused });
     this.add(requestId, withLeavingBoot(command, observations.report), time.nowMs);
     this.forwardDue(time);
+  }
+
+  /** One of two nodes needs no failover if it has a leader together with the peer's new machine. */
+  #confirmAlone(command: Extract<Command, { kind: "fenceConfirmed" }>, time: Time): string | null {
+    const { twoNode, observations } = this.#options;
+    const canCommit = observations.raft.leader !== null && this.#isOtherMachine(command.target);
+    return canCommit ? null : twoNode.confirm(command, time);
+  }
+
+  /** True if the machine that answers under the name is not the one that may run resources. */
+  #isOtherMachine(node: NodeName): boolean {
+    const { replica, observations } = this.#options;
+    const running = observations.report === null ? [] : runningBoots(observations.report);
+    return running.some((boot) => boot.node === node && isOtherMachine(replica, boot));
   }
 
   /**
@@ -252,14 +267,17 @@ export class ClientRequests {
       const seen = this.#options.stores.of(command.node, time.nowMs);
       // The node's own request may arrive before the first heartbeat of its boot
       const isOwn = command.node === askedOn || command.node === config.node;
-      return withoutForeignBoot(command, replica, seen === null ? isOwn : seen === "known");
+      const { report } = this.#options.observations;
+      const heard = { report, store: seen ?? (isOwn ? "known" : null) };
+      return withoutForeignBoot(command, replica, heard);
     }
     if (command.kind !== "fenceConfirmed") return command;
     const danger = this.#dangerOf(command, askedOn, time);
     if (danger !== null) return refusedConfirmation(command, danger);
     const { liveness } = this.#options;
-    const isMember = replica.nodes.get(command.target)?.condition === "member";
-    if (!isMember || liveness.of(command.target)?.symptom !== "silent") return command;
+    const { condition, bootId = null } = replica.nodes.get(command.target) ?? {};
+    if (bootId !== null && this.#isOtherMachine(command.target)) return { ...command, bootId };
+    if (condition !== "member" || liveness.of(command.target)?.symptom !== "silent") return command;
     // Only a node that was declared lost can be confirmed off. End the wait for the node, so that
     // the DC has declared it lost by the time the request is resent
     liveness.setEvidence(command.target, `powered off according to ${command.by}`);
@@ -281,7 +299,7 @@ export class ClientRequests {
       replica,
       members: membersOf(store.identity) ?? {},
       isAnswering: node === config.node || consensus.isUpToDate(node),
-      mayStillRun: mayStillRun(replica, { node, bootId }),
+      doubt: doubtAboutBoot(replica, peer ?? { node, bootId }, "other"),
       isInKnownBoot: peer?.state === "alive" && bootId === replica.nodes.get(node)?.bootId,
       isTwoNode: this.#options.twoNode.peer !== null,
     };
@@ -326,6 +344,7 @@ export class ClientRequests {
    */
   #dangerOf(command: Command, askedOn: NodeName, { nowMs }: Time): string | null {
     if (command.kind !== "fenceConfirmed" || command.refused !== undefined) return null;
+    if (this.#isOtherMachine(command.target)) return null;
     const { observations, contacts } = this.#options;
     const observer = { report: observations.report, leads: observations.leads };
     return contacts.objection({ target: command.target, askedOn }, observer, nowMs);

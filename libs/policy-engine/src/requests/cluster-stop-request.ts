@@ -2,8 +2,13 @@
 import { CLUSTER_STOP_DOCUMENT } from "@quorate/cib";
 import type { MembershipReport } from "@quorate/membership";
 import type { Command, Replica } from "@quorate/replica";
-import { mayStillRun } from "../consensus/peer-store-id-tracker.ts";
 import { LEAVE_REQUEST } from "../node-state/leave-request.ts";
+import {
+  type HeardStore,
+  doubtAboutBoot,
+  mayBeActive,
+  runningBoots,
+} from "../node-state/new-boot.ts";
 
 /**
  * Makes the current boot ids the text of the request. The log does not know the boots of nodes that
@@ -24,21 +29,26 @@ export function withLeavingBoot(command: Command, report: MembershipReport | nul
   if (command.kind !== "attribute" || command.name !== LEAVE_REQUEST) return command;
   const isWithdrawn = (command.value ?? "0") === "0";
   if (isWithdrawn || report === null) return command;
-  const running = [report, ...report.peers.filter(({ state }) => state === "alive")];
-  const bootId = running.find(({ node }) => node === command.node)?.bootId ?? null;
+  const bootId = runningBoots(report).find(({ node }) => node === command.node)?.bootId ?? null;
   return bootId === null ? command : { ...command, bootId };
 }
 
 /**
  * A named boot ends the holders of the previous one. So the leader drops it if it may belong to
- * another machine, whose store is not the known one.
+ * another machine. Returns null until a heartbeat has shown which machine that is.
  */
 export function withoutForeignBoot(
   command: Extract<Command, { kind: "attribute" }>,
-  replica: Pick<Replica, "cib" | "nodes" | "ledger" | "view">,
-  hasKnownStore: boolean,
-): Command {
+  replica: Replica,
+  { report, store }: { readonly report: MembershipReport | null; readonly store: HeardStore },
+): Command | null {
   const { bootId, ...rest } = command;
-  if (bootId === undefined || hasKnownStore) return command;
-  return mayStillRun(replica, { node: command.node, bootId }) ? rest : command;
+  const { node } = command;
+  const record = replica.nodes.get(node);
+  if (bootId === undefined || record?.bootId === bootId) return command;
+  const boots = report === null ? [] : [report, ...report.peers];
+  const heard = boots.find((one) => one.node === node && one.bootId === bootId);
+  if (heard === undefined && record?.machine !== undefined && mayBeActive(replica, node))
+    return null;
+  return doubtAboutBoot(replica, heard ?? { node, bootId }, store) === null ? command : rest;
 }

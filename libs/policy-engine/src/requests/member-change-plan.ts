@@ -12,7 +12,7 @@ import {
   isLost,
   votersOf,
 } from "@quorate/replica";
-import { anotherMachineText } from "../consensus/peer-store-id-tracker.ts";
+import { type BootDoubt, otherMachineText, otherStoreText } from "../node-state/new-boot.ts";
 import { joinAdvice } from "../consensus/join-advice.ts";
 import { holdsNothing, mayHoldText } from "./member-change-holders.ts";
 
@@ -30,11 +30,8 @@ export interface MemberChangeContext {
    * True if the node to be changed is responding, and uses the store that the member list names.
    */
   readonly isAnswering: boolean;
-  /**
-   * True if the node was lost or holds resources, and may still be running: it is not
-   * confirmed off, and no heartbeats arrive with the id of that boot.
-   */
-  readonly mayStillRun: boolean;
+  /** Why the node's known boot may still run resources, if it were to get another store. */
+  readonly doubt: BootDoubt | null;
   /** True if the node's heartbeats arrive, and carry the boot id that the log knows. */
   readonly isInKnownBoot: boolean;
   /** True if another membership change is awaiting commit. */
@@ -78,7 +75,7 @@ function add(node: NodeName, { members, applicants, replica }: MemberChangeConte
 }
 
 function replace(node: NodeName, known: MemberChangeContext): MembersPlan {
-  const { members, applicants, replica, isAnswering, mayStillRun } = known;
+  const { members, applicants, replica, isAnswering, doubt } = known;
   const member = members[node];
   if (member === undefined)
     return no(`${node} does not belong to the cluster. To add it, ${joinAdvice(node)}`);
@@ -87,9 +84,8 @@ function replace(node: NodeName, known: MemberChangeContext): MembersPlan {
     return no(`${node} is responding with its known store, so there is nothing to replace`);
   // After the change, a new boot id from the new machine would be mistaken for proof that the old
   // machine has rebooted
-  if (mayStillRun) {
-    return no(anotherMachineText(node));
-  }
+  if (doubt === "other-machine") return no(otherMachineText(node));
+  if (doubt === "other-store") return no(otherStoreText(node));
   const plan = withNewStore(node, { members, applicants, replica });
   const refusal = plan.ok ? whyNotReplaced(node, known) : null;
   return refusal === null ? plan : no(refusal);

@@ -17,10 +17,12 @@ import type { LogPosition } from "@quorate/raft";
 import { type Command, hasFenceIntent } from "@quorate/replica";
 import { membersOf } from "../consensus/member-identity.ts";
 import type { TargetStatus } from "../dc/fencing/fence-operation.ts";
+import { mayFenceByName, withoutDevicesByName } from "../dc/fencing/other-machine.ts";
 import { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import type { DecisionInBrief } from "../io/effects.ts";
 import { secondsText } from "../liveness/format-seconds.ts";
 import type { Suspect } from "../liveness/liveness.ts";
+import { doubtAboutBoot } from "../node-state/new-boot.ts";
 import { isCaughtUpMember } from "../node-state/two-node-mode.ts";
 import type { TwoNodeContext } from "./context.ts";
 import { DeviceWatch } from "./device-watch.ts";
@@ -57,6 +59,8 @@ interface Tactics extends Possibilities {
   readonly fromIndex: LogIndex;
   readonly position: LogPosition;
   readonly plan: readonly FenceLevel[];
+  /** False if the plan lacks the devices that may switch another machine of the peer's name. */
+  readonly isByName: boolean;
   /** True if a DC has already decided to fence the peer, and the peer cannot race. */
   readonly hasIntent: boolean;
 }
@@ -93,6 +97,8 @@ export class PeerFailover {
   #failure: { readonly count: number; readonly detail: string } | null = null;
   /** Why no fence device answers, once that alone keeps this node from fencing. */
   #outage: string | null = null;
+  /** The peer's boot whose fencing has hit another machine. The log cannot record that. */
+  #missedBootId: BootId | null = null;
 
   constructor(context: TwoNodeContext, distrusted: DistrustedDevices) {
     this.#context = context;
@@ -299,6 +305,7 @@ export class PeerFailover {
     fencing.tick(this.#statusOf(phase, time), time);
     const { started, ended } = fencing;
     if (ended === null) return this.#endSbdWaitIfRebooted(phase, time);
+    if (ended.hasHitOtherMachine === true) this.#missedBootId = started.bootId;
     if (ended.outcome !== "succeeded") {
       if (this.#statusOf(phase, time) === "sameBoot") {
         const last = { ...started, startedAtMs: started.atMs, detail: ended.detail };
@@ -339,7 +346,7 @@ export class PeerFailover {
     this.#phase = { kind: "fenced", loss, proof: [started, ended] };
   }
 
-  /** A new boot counts only with the peer's known store, because it could be another machine. */
+  /** Even a peer without resources needs its known store, because it could take over. */
   #statusOf(
     { fencing, heardBootId }: Extract<Phase, { kind: "fencing" }>,
     { nowMs }: Time,
@@ -347,7 +354,8 @@ export class PeerFailover {
     const { target, bootId } = fencing.started;
     const seen = this.#seen(target);
     const isNew = seen?.state === "alive" && ![bootId, heardBootId].includes(seen.bootId);
-    return isNew && this.#context.stores.of(target, nowMs) === "known" ? "rebooted" : "sameBoot";
+    if (!isNew || this.#context.stores.of(target, nowMs) !== "known") return "sameBoot";
+    return doubtAboutBoot(this.#logEnd.state, seen, "known") === null ? "rebooted" : "sameBoot";
   }
 
   #seen(peer: NodeName): PeerReport | undefined {
@@ -422,12 +430,17 @@ export class PeerFailover {
     const { applied } = this.#context.replica;
     const isSameEnd =
       known?.position.index === position.index && known.position.term === position.term;
-    if (isSameEnd && known.fromIndex === fromIndex && known.applied === applied) return known;
     const boot = { node: peer, bootId: state.nodes.get(peer)?.bootId ?? "" };
+    const isByName =
+      boot.bootId !== this.#missedBootId &&
+      mayFenceByName({ replica: state, heartbeats: this.#heartbeats }, peer);
+    const isCurrent = isSameEnd && known.fromIndex === fromIndex && known.applied === applied;
+    if (isCurrent && known.isByName === isByName) return known;
     const { races, allowances } = this.#races.against(peer);
     const hasIntent = races.length === 0 && hasFenceIntent(state, boot);
-    const plan = peerFencePlan(state, peer, this.#distrusted.of(boot.bootId));
-    this.#tactics = { applied, fromIndex, position, plan, races, allowances, hasIntent };
+    const trusted = peerFencePlan(state, peer, this.#distrusted.of(boot.bootId));
+    const plan = isByName ? trusted : withoutDevicesByName(trusted);
+    this.#tactics = { applied, fromIndex, position, plan, isByName, races, allowances, hasIntent };
     return this.#tactics;
   }
 }

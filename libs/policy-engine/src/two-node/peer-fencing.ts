@@ -21,13 +21,13 @@ import {
 } from "../dc/fencing/fence-operation.ts";
 import { cancelRequest } from "../dc/fencing/cancel-request.ts";
 import { GatewaySelection } from "../dc/fencing/gateway-selection.ts";
+import { actionFor } from "../dc/fencing/other-machine.ts";
 import { withoutUnwatchedSbd } from "../dc/fencing/sbd-fencing.ts";
 import type { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import type { DcEffect } from "../io/effects.ts";
 import type { StepOutput } from "../io/step-output.ts";
 import { disprovedDevices } from "../fence-state/disproved-devices.ts";
 import { holdsFencing } from "../fence-state/drill-hold.ts";
-import { orderedAction } from "../fence-state/manual-fencing.ts";
 import { hasPowerPlug, isQuarantined } from "../fence-state/quarantined-plugs.ts";
 
 type Started = Extract<Command, { kind: "fenceStarted" }>;
@@ -109,7 +109,7 @@ export class PeerFencing {
         one.outcome === "succeeded",
     );
     const isReboot = !isLeftOff && clusterValue(replica.cib, "stonith-action") === "reboot";
-    const action = orderedAction(replica, target, isReboot ? "reboot" : "off");
+    const action = actionFor({ replica, heartbeats }, target, isReboot ? "reboot" : "off");
     const deviceTimeoutMs = clusterValue(replica.cib, "stonith-timeout");
     const about = { fenceId, target, bootId, action };
     const devices = [...new Set(plan.flat(2).map(({ id }) => id))];

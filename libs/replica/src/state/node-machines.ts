@@ -1,4 +1,4 @@
-/** Records on which machine each node's known boot runs. Source: docs/adr/0022-nodes-come-and-go.md. */
+/** Records on which machine each node's known boot runs. Source: ADR 0022. */
 import type { NodeName } from "@quorate/core";
 import type { ProposedMember } from "./command.ts";
 import type { NodeRecord } from "./replica.ts";

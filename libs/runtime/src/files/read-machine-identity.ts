@@ -39,7 +39,7 @@ export async function readMachineIdentity(
   };
 }
 
-/** Returns 32 hexadecimal digits. Null if the file is unreadable, malformed or repeats one digit. */
+/** Returns 32 hexadecimal digits, or null if they are unreadable or all the same. */
 async function readId(path: string): Promise<string | null> {
   const text = await readFile(path, "latin1").catch(() => "");
   const digits = text.trim().toLowerCase().replaceAll("-", "");

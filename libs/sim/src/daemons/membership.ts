@@ -47,7 +47,7 @@ export function startMembership({
   const voters = world.mutated("voters-from-list") ? listed : (names ?? listed);
   const config = { node: name, voters, learners: known?.learners ?? [], founded: names !== null };
   const times = { beatIntervalMs: BEAT_MS, deadTimeMs: DEAD_MS, tickMs: TICK_MS };
-  const self = { bootId, session };
+  const self = { bootId, session, machine: node.identity };
   const core = createMembership(
     { ...config, ...times, clusterId: "sim", links: [...LINKS], spareLinks: ["nats"] },
     self,

@@ -206,7 +206,7 @@ function exchangedNode(dice: Dice, setting: Setting): Episode {
   const change = dice.oneOf([
     "remove-node",
     "remove-node",
-    "remove-node",
+    "move-disk",
     "replace-machine",
     "replace-store",
   ]);

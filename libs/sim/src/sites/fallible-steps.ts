@@ -32,6 +32,7 @@ export const FALLIBLE_STEPS: Readonly<Record<string, Step>> = {
     calls: ["ChangeNode", "ConfirmFence"],
   },
   "replace-machine": step((at, node) => at.exchange.replaceMachine(machine(at, node))),
+  "move-disk": step((at, node) => at.exchange.moveDisk(machine(at, node))),
   "replace-store": step((at, node) => at.exchange.replaceStore(machine(at, node))),
   /** Deletes a group and keeps its members. The same edit may ban one of them from a node. */
   dissolve: step((at, group, ...ban) => {

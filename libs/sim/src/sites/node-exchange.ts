@@ -1,7 +1,7 @@
 /**
  * An administrator who removes or replaces a node without asking what runs there. After a refusal
  * the machine is switched off and confirmed, as the message advises. It always returns to the
- * cluster with an empty store, so that the run can converge.
+ * cluster, so that the run can converge.
  */
 import type { MemberChange } from "@quorate/replica";
 import type { SimNode } from "../sim-node.ts";
@@ -50,6 +50,12 @@ export class NodeExchange {
   /** Puts a new machine in the node's place. If the node has left, the old machine runs on. */
   replaceMachine(node: SimNode): void {
     this.#begin(node, this.#replaceMachine(node));
+  }
+
+  /** The same, but the new machine has the node's store, and only its identity gives it away. */
+  moveDisk(node: SimNode): void {
+    if (node.engine?.replica.nodes.get(node.name)?.machine !== undefined)
+      this.#begin(node, this.#moveDisk(node));
   }
 
   /** The old machine and its successor share the node's outlet, as they do in a fencing. */
@@ -107,6 +113,29 @@ export class NodeExchange {
     this.#judge.onPowerLoss(old);
     this.#oldMachine = null;
     yield* this.#takeIn(node);
+  }
+
+  *#moveDisk(node: SimNode): Task {
+    const old = this.#judge.onMachineReplaced(node.name);
+    this.#oldMachine = old;
+    switchOff(node);
+    node.swapMachine();
+    switchOn(node);
+    yield NOTICED_MS + FORGOTTEN_MS;
+    this.#world.note(`the old machine of ${node.name} is switched off`);
+    this.#judge.onPowerLoss(old);
+    this.#oldMachine = null;
+    const isSettled = (): boolean => {
+      const known = node.engine?.replica.nodes.get(node.name);
+      const firmware = known?.machine?.firmware ?? node.identity.firmware;
+      return (
+        known !== undefined && (known.condition === "fenced" || firmware === node.identity.firmware)
+      );
+    };
+    while (!isSettled()) {
+      switchOn(node);
+      yield* this.#confirm(node);
+    }
   }
 
   *#replaceStore(node: SimNode): Task {

@@ -18,11 +18,12 @@ import type { DcEffect } from "../../io/effects.ts";
 import { disprovedDevices } from "../../fence-state/disproved-devices.ts";
 import { holdsFencing } from "../../fence-state/drill-hold.ts";
 import { FENCING_PAUSE_MS_MAX, planQuery } from "../../fence-state/fence-planning.ts";
-import { orderedAction } from "../../fence-state/manual-fencing.ts";
+import { otherMachineText } from "../../node-state/new-boot.ts";
 import { cancelRequest, withdrawalRequest } from "./cancel-request.ts";
 import { type DcFencingContext, FenceOperation, type TargetStatus } from "./fence-operation.ts";
 import { GatewaySelection } from "./gateway-selection.ts";
 import { lacksUnfencing } from "./implied-unfencing.ts";
+import { actionFor, mayFenceByName, withoutDevicesByName } from "./other-machine.ts";
 import { ReadingWait, isUnread } from "./reading-wait.ts";
 import { RetryBackoff } from "./retry-backoff.ts";
 import { sbdGap, withoutUnwatchedSbd } from "./sbd-fencing.ts";
@@ -292,9 +293,12 @@ export class DcFencing {
       (device) => !disproved.has(device.id) && whyNotReady(replica, device, waiting) === null,
     );
     const known = fencePlan({ ...query, devices });
-    const usable = withoutUnwatchedSbd(known, replica, waiting);
+    const watched = withoutUnwatchedSbd(known, replica, waiting);
+    const isByName = mayFenceByName(context, waiting.target);
+    const usable = isByName ? watched : withoutDevicesByName(watched);
     const plan = withWatchdog(usable, replica, { ...waiting, distrusted: disproved });
     const candidates = [...new Set(plan.flat(2))];
+    if (candidates.length === 0 && !isByName) return otherMachineText(waiting.target);
     if (candidates.length === 0)
       return disproved.size === 0
         ? (sbdGap(known, replica, waiting) ?? noDeviceText(replica, waiting, query))
@@ -308,7 +312,7 @@ export class DcFencing {
     );
     const [gateway] = gateways[0]!;
     if (gateway === undefined) return "no node is left to act as fencing-gateway";
-    const action = orderedAction(replica, waiting.target, waiting.action);
+    const action = actionFor(context, waiting.target, waiting.action);
     this.#counter += 1;
     const fenceId = `${transition}.${this.#counter}.${waiting.target}.${time.wallMs}`;
     const bootId = replica.nodes.get(waiting.target)?.bootId ?? null;

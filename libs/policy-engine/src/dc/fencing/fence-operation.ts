@@ -5,6 +5,7 @@
  * 2. `awaitingGateway`: waits for the reply to one request, and is entered again for each request.
  * 3. `awaitingWatchdog`: waits for the watchdog countdown, only if the watchdog is the last level.
  *    `awaitingSbd`: holds back the success of an SBD device until the target's lease has run out.
+ *    `awaitingOtherMachine`: holds back a success while another machine has the target's name.
  * 4. `committingResult`: the outcome is proposed on entering this state.
  *
  * The gateway switches the power and confirms the result
@@ -33,6 +34,7 @@ import type { DcEffect } from "../../io/effects.ts";
 import { type PlanPosition, nextInLevel, startOfLevel } from "./fence-request-sequence.ts";
 import type { GatewaySelection } from "./gateway-selection.ts";
 import { OffStopwatch } from "./off-stopwatch.ts";
+import { OtherMachineCheck, survivalText } from "./other-machine.ts";
 import { SbdFencing, isSbdReply } from "./sbd-fencing.ts";
 import { LastHeartbeats, WatchdogCountdown, isWatchdog } from "./watchdog-countdown.ts";
 
@@ -85,6 +87,7 @@ interface Committed {
    */
   readonly watchdog: WatchdogCountdown;
   readonly sbd: SbdFencing;
+  readonly otherMachine: OtherMachineCheck;
   /** Null unless the target is known to have power. */
   readonly stopwatch: OffStopwatch | null;
   /**
@@ -103,6 +106,7 @@ type State =
     }
   | { readonly kind: "awaitingWatchdog"; readonly committed: Committed }
   | { readonly kind: "awaitingSbd"; readonly committed: Committed; readonly sent: StepResult }
+  | { readonly kind: "awaitingOtherMachine"; readonly committed: Committed }
   | { readonly kind: "committingResult" };
 
 type FenceEnded = Extract<Command, { kind: "fenceEnded" }>;
@@ -162,15 +166,17 @@ export class FenceOperation {
     return "committed" in this.#state && this.#requestId === requestId;
   }
 
-  onIntentCommitted({ replica, authority }: DcFencingContext, time: Time): readonly DcEffect[] {
+  onIntentCommitted(context: DcFencingContext, time: Time): readonly DcEffect[] {
     if (this.#state.kind !== "committingIntent") return [];
+    const { replica, authority } = context;
     const targetBootId = replica.nodes.get(this.intent.target)?.bootId ?? null;
     const watchdog = new WatchdogCountdown(replica, this.intent);
     const sbd = new SbdFencing(replica, this.intent);
     const { action, plan, hasPower } = this.intent;
     const isTimed = hasPower && action !== "on";
     const stopwatch = isTimed ? new OffStopwatch(plan) : null;
-    const committed = { authority, targetBootId, watchdog, sbd, stopwatch };
+    const otherMachine = new OtherMachineCheck(context, this.intent.target);
+    const committed = { authority, targetBootId, watchdog, sbd, stopwatch, otherMachine };
     return this.#send(committed, time);
   }
 
@@ -180,6 +186,7 @@ export class FenceOperation {
     time: Time,
   ): readonly DcEffect[] {
     if (!("committed" in this.#state) || this.#state.kind === "awaitingSbd") return [];
+    if (this.#state.kind === "awaitingOtherMachine") return [];
     const { committed } = this.#state;
     committed.authority = authority;
     committed.stopwatch?.onReply(this.level, reply, time.nowMs);
@@ -200,6 +207,7 @@ export class FenceOperation {
     committed.authority = context.authority;
     committed.watchdog.tick(time.nowMs);
     committed.sbd.tick(time.nowMs);
+    if (state.kind === "awaitingOtherMachine") return this.#awaitOtherMachine(committed, time);
     if (state.kind === "awaitingSbd") {
       const waited = committed.sbd.outcome(time.nowMs, context.heartbeats ?? new LastHeartbeats());
       if (waited === null) return [];
@@ -288,7 +296,8 @@ export class FenceOperation {
     if (outcome === "succeeded") {
       if (device !== null && this.#position.step === "switch") this.#devices.push(device);
       next = nextInLevel(this.#position, this.level, action);
-      if (next === null) return [...this.#powerOn(committed), this.#succeed(committed, time)];
+      if (next === null)
+        return [...this.#powerOn(committed), ...this.#onLevelDone(committed, time)];
     } else {
       this.#selection.failed(this.intent.target, this.#part, this.gateway);
       this.#devices = [];
@@ -369,10 +378,33 @@ export class FenceOperation {
     return this.#end(this.#failure, null, time);
   }
 
+  /** The devices through which the current level has succeeded. */
+  get #used(): readonly FenceDevice[] {
+    const ids = this.#devices;
+    return this.level.flat().filter(({ id }) => ids.length === 0 || ids.includes(id));
+  }
+
+  #onLevelDone(committed: Committed, time: Time): readonly DcEffect[] {
+    const isByName = !isWatchdog(this.level) && !this.#used.some(isSbd);
+    if (!isByName || this.intent.action === "on" || !committed.otherMachine.isNeeded)
+      return [this.#succeed(committed, time)];
+    this.#state = { kind: "awaitingOtherMachine", committed };
+    return this.#awaitOtherMachine(committed, time);
+  }
+
+  #awaitOtherMachine(committed: Committed, time: Time): readonly DcEffect[] {
+    const survival = committed.otherMachine.outcome(time.nowMs);
+    if (survival === null) return [];
+    this.#details.push(survivalText(survival, this.intent.target));
+    if (survival === "survived") return [this.#succeed(committed, time)];
+    const ended = this.#ended("unknown", this.#devices.join(",") || null, time);
+    const command = survival === "hit" ? { ...ended, hasHitOtherMachine: true as const } : ended;
+    return [{ kind: "propose", command }];
+  }
+
   #succeed({ stopwatch }: Committed, time: Time): DcEffect {
     const ids = this.#devices;
-    const used = this.level.flat().filter(({ id }) => ids.length === 0 || ids.includes(id));
-    const isIsolated = !used.some(provesBootEnded);
+    const isIsolated = !this.#used.some(provesBootEnded);
     const ended = this.#ended("succeeded", ids.length === 0 ? null : ids.join(","), time);
     if (isIsolated) return { kind: "propose", command: { ...ended, isIsolated } };
     const offTime = stopwatch?.read(this.level, ids) ?? null;

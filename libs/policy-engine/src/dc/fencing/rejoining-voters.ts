@@ -5,7 +5,7 @@
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { type Replica, hasFenceIntent } from "@quorate/replica";
-import { mayBeAnother } from "../../consensus/recovered-state.ts";
+import { doubtAboutBoot } from "../../node-state/new-boot.ts";
 
 /** Enough for a claim of the executor, and the commit of a view. */
 const ADMISSION_MS = 1_000;
@@ -37,12 +37,15 @@ export class RejoiningVoters {
     return nowMs - wait.sinceMs < (wait.isVoteNeeded ? this.#waitMs : ADMISSION_MS);
   }
 
-  #isRejoining({ node, state, bootId }: PeerReport): boolean {
+  #isRejoining(peer: PeerReport): boolean {
+    const { node, state, bootId } = peer;
     const record = this.#replica.nodes.get(node);
     if (record?.condition !== "lost" && record?.condition !== "fencing") return false;
     if (state !== "alive" || bootId === null || bootId === record.bootId) return false;
     if (record.order?.action === "off") return false;
-    return !hasFenceIntent(this.#replica, { node, bootId }) && !mayBeAnother(record, bootId);
+    if (hasFenceIntent(this.#replica, { node, bootId })) return false;
+    // Another store may yet be accepted, or turn out to be that of the previous boot
+    return doubtAboutBoot(this.#replica, peer, "known") === null;
   }
 
   #hasQuorumWithoutThem({ peers }: MembershipReport): boolean {

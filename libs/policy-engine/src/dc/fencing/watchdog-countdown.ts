@@ -5,7 +5,7 @@
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import { type WatchdogWait, configuredWait, watchdogWait } from "@quorate/cib";
 import { type FenceAction, type FenceLevel, WATCHDOG_DEVICE } from "@quorate/fencing-gateway";
-import type { MembershipReport } from "@quorate/membership";
+import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 
 export interface FenceTarget {
@@ -123,8 +123,10 @@ export class WatchdogCountdown {
 export class LastHeartbeats {
   readonly #boots = new Map<NodeName, { readonly bootId: BootId; readonly atMs: MonotonicMs }>();
   #reportedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
+  #peers: readonly PeerReport[] = [];
 
   onReport({ peers }: MembershipReport, nowMs: MonotonicMs): void {
+    this.#peers = peers;
     this.#reportedAtMs = nowMs;
     for (const { node, bootId, links } of peers) {
       const silentMs = Math.min(...links.map((link) => link.silentMs ?? Number.POSITIVE_INFINITY));
@@ -140,8 +142,17 @@ export class LastHeartbeats {
     return this.isRecent(fenceTarget, this.#reportedAtMs);
   }
 
-  isRecent({ target, bootId }: FenceTarget, nowMs: MonotonicMs): boolean {
+  isRecent(fenceTarget: FenceTarget, nowMs: MonotonicMs): boolean {
+    return nowMs - this.lastAtMs(fenceTarget) < RECENT_HEARTBEAT_MS;
+  }
+
+  /** Negative infinity unless this boot is the last one that was heard. */
+  lastAtMs({ target, bootId }: FenceTarget): MonotonicMs {
     const boot = this.#boots.get(target);
-    return boot !== undefined && boot.bootId === bootId && nowMs - boot.atMs < RECENT_HEARTBEAT_MS;
+    return boot?.bootId === bootId ? boot.atMs : Number.NEGATIVE_INFINITY;
+  }
+
+  lastReportOf(node: NodeName): PeerReport | undefined {
+    return this.#peers.find((peer) => peer.node === node);
   }
 }

@@ -15,10 +15,11 @@ import type { MonotonicMs, Time } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { type Replica, hasFenceIntent, votersOf } from "@quorate/replica";
 import { readState } from "@quorate/scheduler";
-import { type PeerStores, mayStillRun } from "../../consensus/peer-store-id-tracker.ts";
+import type { PeerStores } from "../../consensus/peer-store-id-tracker.ts";
 import type { DcEffect } from "../../io/effects.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import { isKeptOut } from "../../node-state/leave-request.ts";
+import { doubtAboutBoot, isNameTaken } from "../../node-state/new-boot.ts";
 import { isClusterStopped } from "../../node-state/stopped-cluster.ts";
 import type { Executors } from "../transition/executors.ts";
 import type { ViewProposal } from "./view-policy.ts";
@@ -115,7 +116,7 @@ export class ClusterStop {
   isGathering({ peers }: MembershipReport, stores: PeerStores, nowMs: MonotonicMs): boolean {
     if (nowMs >= this.#gathersUntilMs) return false;
     const mayBeAnother = (peer: PeerReport): boolean =>
-      stores.of(peer.node, nowMs) === "other" && mayStillRun(this.#options.replica, peer);
+      isNameTaken(doubtAboutBoot(this.#options.replica, peer, stores.of(peer.node, nowMs)));
     if (peers.some((peer) => this.#isReturning(peer) && !mayBeAnother(peer))) return true;
     this.#gathersUntilMs = nowMs;
     return false;

@@ -9,6 +9,7 @@
  * - The DC is leaving the cluster, and another node stays.
  * - An administrator fences the DC of two nodes.
  * - A stopped cluster starts, and the DC was asked to stay out.
+ * - The DC is another machine than the one that may still run its node's resources.
  */
 import { clusterValue, parseBoolean } from "@quorate/cib";
 import type { BootId, NodeName, SessionId, Time } from "@quorate/core";
@@ -26,6 +27,7 @@ import type { ViewRules } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
 import { isApart } from "../../liveness/peer-symptoms.ts";
 import { isAskedToLeave, isKeptOut } from "../../node-state/leave-request.ts";
+import { isOtherMachine } from "../../node-state/new-boot.ts";
 import { bridgesTo, mayBeReached, reachedNote, unreachedNote } from "./unreachable-executors.ts";
 
 /** The time allowed for the next leader to take over, and for a log entry to be applied. */
@@ -88,8 +90,8 @@ export class LeadershipTransfer {
     this.#unreachedBefore.clear();
   }
 
-  /** Hands over to a node that may be the first member of a starting cluster. */
-  handOverStart({ peers }: MembershipReport, time: Time): void {
+  /** Hands over to a node that may be in the view, because this node may not. */
+  handOverAsOutsider({ peers }: MembershipReport, time: Time): void {
     const { replica } = this.#options;
     const voters = peers.filter(({ node }) => replica.roster?.members[node]?.votes !== false);
     const able = voters.filter((peer) => this.#mayLead(peer) && !this.#isWitness(peer));
@@ -209,7 +211,9 @@ export class LeadershipTransfer {
     return this.#stays(node) && !isDrained && parseBoolean(standby ?? "") !== true;
   }
 
-  #mayLead({ node, state, mutual, progress, links }: PeerReport): boolean {
+  #mayLead(peer: PeerReport): boolean {
+    const { node, state, mutual, progress, links } = peer;
+    if (isOtherMachine(this.#options.replica, peer)) return false;
     const isHeard =
       state === "alive" && mutual && (links.length === 0 || links.some(({ up }) => up));
     return isHeard && progress?.diskWaitMs === undefined && !this.#isUnresponsive(node);

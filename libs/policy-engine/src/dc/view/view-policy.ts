@@ -3,20 +3,26 @@
  * lost is decided by its record (liveness/liveness.ts). Source: decisions "Failure detection" and
  * "Recovery".
  */
-import type { BootId, NodeName } from "@quorate/core";
+import { type BootId, MACHINE_IDENTITY_LEVEL, type NodeName } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import {
   type LostNode,
   type NodeRecord,
+  type ProposedMember,
   type Replica,
   type ViewMember,
+  forgetMachines,
   hasFenceIntent,
 } from "@quorate/replica";
-import { mayStillRun } from "../../consensus/peer-store-id-tracker.ts";
-import { mayBeAnother } from "../../consensus/recovered-state.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
 import { isKeptOut } from "../../node-state/leave-request.ts";
+import {
+  type BootDoubt,
+  type HeardStore,
+  doubtAboutBoot,
+  runningBoots,
+} from "../../node-state/new-boot.ts";
 import { describeLoss } from "./loss-reason.ts";
 
 export interface ViewInput {
@@ -24,7 +30,7 @@ export interface ViewInput {
   readonly report: MembershipReport;
   readonly liveness: Pick<Liveness, "of" | "isCondemned" | "isColdStart" | "clock">;
   /** Whether a peer uses the store that the member list names, or null before its first packet. */
-  readonly storeOf: (node: NodeName) => "known" | "other" | null;
+  readonly storeOf: (node: NodeName) => HeardStore;
   /** Whether a peer's release is too old for a member, or null before its first packet. */
   readonly isOutdated?: (node: NodeName) => boolean | null;
   /** True while the loss of a condemned node waits for the scheduler's forecast. */
@@ -38,11 +44,14 @@ export interface ViewInput {
   /** Nodes that were asked to leave and whose executors have stopped accepting commands. */
   readonly closed: ReadonlySet<NodeName>;
   readonly rules: ViewRules;
+  /** True if the cluster was restored onto other machines: see restored-cluster.ts. */
+  readonly isRestored?: boolean;
 }
 
 export interface ViewProposal {
-  readonly members: readonly ViewMember[];
+  readonly members: readonly ProposedMember[];
   readonly gone: readonly LostNode[];
+  readonly isRestored?: true;
   /** Configured nodes not seen since the cold start. Nothing is scheduled until there are none. */
   readonly awaited: readonly NodeName[];
   /** Former members that are readmitted as soon as their executors answer. */
@@ -55,6 +64,13 @@ type Verdict =
   | { readonly kind: "awaited" | "out" };
 
 export function proposeView(input: ViewInput): ViewProposal {
+  if (input.isRestored !== true) return judgeNodes(input);
+  const nodes = new Map(input.replica.nodes);
+  forgetMachines(nodes);
+  return { ...judgeNodes({ ...input, replica: { ...input.replica, nodes } }), isRestored: true };
+}
+
+function judgeNodes(input: ViewInput): ViewProposal {
   const { replica, report } = input;
   const members: ViewMember[] = [{ node: report.node, bootId: report.bootId }];
   const candidates: ViewMember[] = [];
@@ -71,7 +87,13 @@ export function proposeView(input: ViewInput): ViewProposal {
     if (verdict.kind === "awaited") awaited.push(node);
   }
   members.sort((a, b) => (a.node < b.node ? -1 : 1));
-  return { members, gone, awaited, candidates };
+  if (replica.featureLevel < MACHINE_IDENTITY_LEVEL) return { members, gone, awaited, candidates };
+  const withMachine = (member: ViewMember): ProposedMember => {
+    const { bootId, machine } =
+      peers.get(member.node) ?? (member.node === report.node ? report : {});
+    return bootId === member.bootId && machine !== undefined ? { ...member, machine } : member;
+  };
+  return { members: members.map(withMachine), gone, awaited, candidates };
 }
 
 /** Whether the proposal differs from the committed view. */
@@ -80,11 +102,21 @@ export function viewDiffers(proposal: ViewProposal, replica: Replica, dc: NodeNa
   return (
     replica.view.dc !== dc ||
     proposal.gone.length > 0 ||
+    proposal.members.some((member) => hasUnrecordedMachine(replica, member)) ||
     now.length !== proposal.members.length ||
     proposal.members.some(
       ({ node, bootId }, index) => now[index]?.node !== node || now[index]?.bootId !== bootId,
     )
   );
+}
+
+/** As after the feature level was raised. */
+function hasUnrecordedMachine({ nodes }: Replica, member: ProposedMember): boolean {
+  const record = nodes.get(member.node);
+  if (member.machine === undefined || record?.bootId !== member.bootId) return false;
+  const { firmware, machineId } = record.machine ?? {};
+  const merged = { firmware, machineId, ...member.machine };
+  return merged.firmware !== firmware || merged.machineId !== machineId;
 }
 
 interface Subject {
@@ -109,7 +141,9 @@ function judge(input: ViewInput, subject: Subject): Verdict {
   const byBoot = bootId === null ? null : judgeBoot(input, subject, bootId);
   if (byBoot !== null) return byBoot;
   if (entry === undefined && !isExpected(record)) return { kind: "out" };
-  if (isUsurped(input, peer)) {
+  const doubt = peer?.state === "alive" && peer.mutual ? doubtAbout(input, peer) : null;
+  if (doubt === "other-machine") return removal(node, "lost", "another machine has its name");
+  if (doubt === "other-store") {
     // A cluster that was restored as a whole must start, so its second view admits the node
     if (!input.ownView && !hasSurvivor(input)) return { kind: "awaited" };
     return removal(node, "lost", "a machine with another store has its name");
@@ -129,8 +163,6 @@ function judge(input: ViewInput, subject: Subject): Verdict {
 function judgeBoot(input: ViewInput, subject: Subject, bootId: BootId): Verdict | null {
   const { replica } = input;
   const { node, record, peer, entry } = subject;
-  // After `quorate recover`, the sender may be another machine with the same name
-  if (mayBeAnother(record, bootId)) return { kind: "out" };
   if (hasFenceIntent(replica, { node, bootId })) {
     if (entry?.bootId === bootId) return removal(node, "lost", "it is being fenced");
     // The previous DC admitted a later boot, from which this DC has had no heartbeat yet
@@ -164,24 +196,22 @@ function isUnheardByMajority({ replica, report }: ViewInput, peer: PeerReport): 
 
 /** True if the node is connected both ways, its services run, and its last boot is over. */
 function isReady(input: ViewInput, peer: PeerReport): boolean {
-  const { replica, storeOf, rules } = input;
+  const { rules } = input;
   const { node, state, mutual, majoritySuspects, progress } = peer;
   if (input.isOutdated?.(node) === true) return false;
   const ages = [progress?.executorAgeMs, progress?.policyEngineAgeMs];
   if (ages.some((ageMs) => (ageMs ?? Infinity) > rules.admitProgressMs)) return false;
-  if (mayStillRun(replica, peer) && storeOf(node) !== "known") return false;
+  if (doubtAbout(input, peer) !== null) return false;
   return state === "alive" && mutual && !majoritySuspects;
 }
 
-/** True if the heartbeats may come from another machine, while the first still runs resources. */
-function isUsurped({ replica, storeOf }: ViewInput, peer?: PeerReport): boolean {
-  if (peer?.state !== "alive" || !peer.mutual) return false;
-  return storeOf(peer.node) === "other" && mayStillRun(replica, peer);
+function doubtAbout({ replica, storeOf }: ViewInput, peer: PeerReport): BootDoubt | null {
+  return doubtAboutBoot(replica, peer, storeOf(peer.node));
 }
 
 /** True if a member of the committed view still runs in its recorded boot. */
 function hasSurvivor({ replica, report }: ViewInput): boolean {
-  const running = [report, ...report.peers.filter(({ state }) => state === "alive")];
+  const running = runningBoots(report);
   return replica.view.members.some((member) =>
     running.some(({ node, bootId }) => node === member.node && bootId === member.bootId),
   );
