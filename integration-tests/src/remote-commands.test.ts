@@ -167,7 +167,7 @@ const LINES: readonly (string | readonly string[] | { line: string; refusal: Reg
   "fence node node3",
   "wait healthy",
   "fence node3",
-  "fence create spare apc-pdu-snmp ip=127.0.0.1 pcmk_host_list=none",
+  "fence create spare apc-pdu-snmp ip=127.0.0.1 community=private pcmk_host_list=none",
   // These need the cluster key or the node's own store, and are refused by design
   // (docs/security.md)
   ...["token create", "keys rotate", "recover"].map((line) => ({ line, refusal: /run this on/ })),

@@ -47,7 +47,8 @@ export const FILE_STEPS: readonly Step[] = [
     output: /Validation result from agent[^]*nonsense/,
   },
   {
-    command: "pcs -f draft.xml stonith create pdu apc-pdu-snmp ip=127.0.0.1 --agent-validation",
+    command:
+      "pcs -f draft.xml stonith create pdu apc-pdu-snmp ip=127.0.0.1 community=x --agent-validation",
     stored: /type="apc-pdu-snmp"/,
   },
   {

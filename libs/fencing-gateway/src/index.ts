@@ -21,6 +21,12 @@ export { isTwoNodeCib } from "./devices/cluster-nodes.ts";
 export { configuredLevels } from "./devices/fencing-topology.ts";
 export { fencePlanReport } from "./devices/plan-report.ts";
 export type { NodeFencePlan, PlannedDevice } from "./devices/plan-report.ts";
+export {
+  FACTORY_COMMUNITY,
+  missingCommunityWarnings,
+  snmpVersionOf,
+  withSnmpUser,
+} from "./devices/snmp-login.ts";
 export { fencingErrors } from "./devices/device-errors.ts";
 export {
   agentsToRead,

@@ -656,7 +656,7 @@ export const OF_CLUSTER = {
     legacy: "warning",
   },
   "fence-device": {
-    about: "a fence device is never used, or may switch the wrong machine",
+    about: "a fence device is never used, may switch the wrong machine, or has no SNMP community",
     summary: "{cause}",
     command: "quorate cib verify --live",
     accept: "possible",

@@ -150,7 +150,7 @@ describe.runIf(HAS_MACHINES)("coming from Pacemaker", { timeout: STEP_MS }, () =
   test("an undo refuses a configuration that Pacemaker could not run", async () => {
     await must(
       "quorate configure primitive pdu stonith:apc-pdu-snmp " +
-        "params ipaddr=10.77.0.9 pcmk_host_list=spare meta target-role=Stopped",
+        "params ipaddr=10.77.0.9 community=x pcmk_host_list=spare meta target-role=Stopped",
     );
     expect(await run("quorate takeover undo")).toMatchObject({
       code: 107,

@@ -16,7 +16,12 @@ import {
   interleaveWarnings,
 } from "@quorate/cib";
 import type { Issue, NodeName } from "@quorate/core";
-import { type AgentReadings, fencingErrors, fencingWarnings } from "@quorate/fencing-gateway";
+import {
+  type AgentReadings,
+  fencingErrors,
+  fencingWarnings,
+  missingCommunityWarnings,
+} from "@quorate/fencing-gateway";
 import { watchdogErrors } from "@quorate/watchdog";
 import { machineTimeZone } from "@quorate/machine/agents";
 
@@ -61,6 +66,10 @@ export function checkText(
     ...fencingWarnings(cib.root, readings, witnesses),
   ];
   const ofValues = [...pauseToleranceErrors(cib.root), ...timeZoneErrors(cib.root)];
-  const written = [...issues, ...abbreviatedZoneWarnings(cib.root)];
+  const written = [
+    ...issues,
+    ...abbreviatedZoneWarnings(cib.root),
+    ...missingCommunityWarnings(cib.root),
+  ];
   return { cib, issues: [...written, ...ofValues, ...warnings, ...ofLive], written };
 }

@@ -17,6 +17,7 @@ import {
   fencePlan,
   fencingGapText,
   fencingWarnings,
+  missingCommunityWarnings,
   isFencingEnabled,
 } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
@@ -55,7 +56,8 @@ export function* fencingSetupFindings(setup: FencingSetup): Iterable<Finding> {
     for (const [node, { cause, remedy: advice }] of gaps)
       yield finding("fencing/gap", { node, cause: capitalized(cause), advice });
     const known = new Set([...gaps].map(([node, gap]) => fencingGapText(node, gap)));
-    for (const { message } of fencingWarnings(root, undefined, setup.witnesses))
+    const warnings = fencingWarnings(root, undefined, setup.witnesses);
+    for (const { message } of [...warnings, ...missingCommunityWarnings(root)])
       if (!known.has(message)) yield finding("fence-device", { cause: capitalized(message) });
   } else if (hasSelfFencing(root)) {
     for (const node of members)

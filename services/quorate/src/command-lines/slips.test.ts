@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { clusterValue, effectiveMeta } from "@quorate/cib";
 import { type SimulatedCluster, startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
+import { fencingSetupFindings } from "@quorate/health";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 
 const SERVICES = `primitive web ocf:test:Service params size=1 password=sesame
@@ -285,6 +286,39 @@ test("a fence device warns of an unknown node and a missing secret", async () =>
   const line = "fence create pdu apc-pdu-snmp ip=192.0.2.9 community=secret:no-such-file";
   const text = await exits(0, `${line} pcmk_host_map=ash:1;elmm:2 --force`);
   expect(text).toMatch(/(?=.*no node elmm; did you mean elm)(?=.*no secret no-such-file)/);
+});
+
+test.each([
+  "fence create pdu apc-pdu-snmp",
+  "fence create pdu apc-pdu-hybrid snmp_version=2c ssh_user=apc ssh_pass=x",
+  "pcs stonith create pdu apc-pdu-snmp",
+])("a device for SNMP v1 or v2c needs a community: %s", async (start) => {
+  const line = `${start} ip=192.0.2.9 pcmk_host_map=ash:1`;
+  const { code, text } = await run(line);
+  expect([code === 0, text]).toEqual([false, expect.stringContaining("pdu has no community")]);
+  expect(await exits(0, `${line} community=x`)).not.toContain("no community");
+});
+
+test("a loaded device without a community is reported, and blocks no other change", async () => {
+  const device = "primitive pdu stonith:apc-pdu-snmp params ip=192.0.2.9 pcmk_host_map=ash:1";
+  expect(await exits(0, `crm configure ${device}`)).toContain("pdu has no community");
+  await exits(0, "resource update pdu pcmk_host_map=ash:2");
+  await exits(0, "pcs stonith update pdu pcmk_host_map=ash:3");
+  await exits(0, "property set stonith-enabled=true --force");
+  const setup = {
+    cib: cluster.cib(),
+    members: [],
+    witnesses: [],
+    gaps: new Map(),
+    shortLeases: [],
+  };
+  const found = [...fencingSetupFindings({ ...setup, isAnyResourceActive: () => true })];
+  expect(found.map(({ text }) => text).join()).toContain("pdu has no community");
+});
+
+test("a device for SNMPv3 needs no community", async () => {
+  const line = "fence create pdu apc-pdu-hybrid ip=192.0.2.9 snmp_user=apc pcmk_host_map=ash:1";
+  expect(await exits(0, line)).not.toContain("no community");
 });
 
 test("pcs says that a duplicate constraint already exists", async () => {

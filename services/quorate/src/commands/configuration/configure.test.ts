@@ -318,7 +318,8 @@ describe("no word is dropped", () => {
   });
 
   test("deleting a resource named fencing_topology keeps the fencing levels", async () => {
-    const device = "primitive pdu stonith:apc-pdu-snmp params ip=a pcmk_host_list=node1";
+    const device =
+      "primitive pdu stonith:apc-pdu-snmp params ip=a community=x pcmk_host_list=node1";
     const text = `${device}\nfencing_topology node1: pdu\nprimitive fencing_topology Dummy\n`;
     expect(await run([], typed(text))).toBe(0);
     expect(await run(["delete", "fencing_topology"])).toBe(0);

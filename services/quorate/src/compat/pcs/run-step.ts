@@ -10,6 +10,7 @@ import {
 } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { type PcsLine, type PcsStep, type PcsStepResult, planPcsStep } from "@quorate/dialects";
+import { missingCommunityWarnings } from "@quorate/fencing-gateway";
 import { conflictWarnings } from "@quorate/health";
 import {
   ATTEMPTS_MAX,
@@ -89,7 +90,12 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
       const evidence = await fetchNodeEvidence(target.client, { before, after: root });
       const change = { before, after: root, isLive, mayWrite: isLive, ...evidence };
       const witnesses = isLive ? await witnessesAmong(cli, before) : [];
-      const issues = [...(await introducedIssues(environmentWith(cli, witnesses), change))];
+      const introduced = await introducedIssues(environmentWith(cli, witnesses), change);
+      // pcs refuses a device that lacks a required parameter
+      const required = new Set(missingCommunityWarnings(root).map(({ message }) => message));
+      const issues = introduced.map((one): Issue =>
+        required.has(one.message) ? { ...one, severity } : one,
+      );
       const validated = plan.validatesAgents === true ? changedResources(before, root) : [];
       const { wrong, doubtful, unchecked } = await refusals(
         cli.environment,
