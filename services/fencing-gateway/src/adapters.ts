@@ -18,6 +18,7 @@ import { createExternalPlugins } from "./agents/external-plugin.ts";
 import { createFenceAgents } from "./agents/fence-agent.ts";
 import { createHybrid } from "./agents/snmp-with-ssh-fallback.ts";
 import { withHostListCache } from "./agents/host-list-cache.ts";
+import { withPermissionCheck } from "./permission-check.ts";
 import { createRedfish } from "./redfish/redfish-adapter.ts";
 import { type SbdAdapterOptions, createSbdAdapter } from "./sbd-adapter.ts";
 import { withSecretFiles } from "./secrets.ts";
@@ -40,11 +41,11 @@ export function createAdapters(options: {
   const apc = createApcPduSnmp(secrets);
   const apcMenu = createSshDevice(driveApcMenu, { ...secrets, hostKeys });
   const own = new Map<string, DeviceAdapter>([
-    ["apc-pdu-snmp", apc],
-    ["apc-pdu-ssh", apcMenu],
-    ["apc-pdu-hybrid", createHybrid(apc, apcMenu)],
+    ["apc-pdu-snmp", withPermissionCheck(apc)],
+    ["apc-pdu-ssh", withPermissionCheck(apcMenu)],
+    ["apc-pdu-hybrid", withPermissionCheck(createHybrid(apc, apcMenu))],
     ["baytech-rpc", createSshDevice(driveBaytech, { ...secrets, hostKeys })],
-    ["redfish", createRedfish(secrets)],
+    ["redfish", withPermissionCheck(createRedfish(secrets))],
   ]);
   const agents = createFenceAgents({ directories: options.agentDirectories, environment });
   const directories = [...options.agentDirectories, ...STONITH_PLUGIN_DIRECTORIES];

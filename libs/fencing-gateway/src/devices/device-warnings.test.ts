@@ -442,6 +442,14 @@ test("a disabled device makes its whole topology level unusable", () => {
   ]);
 });
 
+test("the parameter switch tells equal outlet numbers apart", () => {
+  const first = pdu("ip=10.0.0.9 pcmk_host_map=node1:2:3", "a");
+  const second = (unit: number): string =>
+    pdu(`ip=10.0.0.9 switch=${unit} pcmk_host_map=node2:3`, "b");
+  expect(messages(first + second(1))).toEqual([]);
+  expect(messages(first + second(2))).toEqual([expect.stringContaining("the same plug 3")]);
+});
+
 test("a redfish device fences one node at most, and systems_uri tells machines apart", () => {
   const bmc = (id: string, parameters: string): string =>
     pdu(`ip=10.0.0.9 ${parameters}`, id).replace("fence_x", "redfish");

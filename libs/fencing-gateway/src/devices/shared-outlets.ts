@@ -85,10 +85,15 @@ function feedsOf(
     const at = addressOf(device, plug);
     const outlets = isOneMachine ? [null] : plug.split(",").map((outlet) => outlet.trim());
     return outlets.map((outlet) => {
-      const place = JSON.stringify([at, outlet]);
+      const place = JSON.stringify([at, outlet === null ? null : withSwitch(device, outlet)]);
       return [place, { configured, node, outlet }] as const;
     });
   });
+}
+
+/** Writes an outlet number as `switch:outlet`, so that both spellings of one outlet are equal. */
+function withSwitch({ parameters }: FenceDevice, outlet: string): string {
+  return /^\d+$/.test(outlet) ? `${parameters["switch"] || "1"}:${outlet}` : outlet;
 }
 
 function addressOf(device: FenceDevice, plug: string): string {

@@ -9,7 +9,7 @@ import type { RunResult } from "@quorate/runtime";
 import { OUTPUT_MAX, lastOutputLine } from "./agent-output.ts";
 import { AgentRunner } from "./agent-runner.ts";
 import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
-import { ipmiStatus, withPower } from "./ipmi-power.ts";
+import { ipmiStatus, withPower, withPrivilege } from "./ipmi-power.ts";
 
 const PLUGIN_NAME = /^external\/[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63}$/;
 /** The last directory contains `ha_log.sh`, which the plug-ins use for logging. */
@@ -52,7 +52,7 @@ export function createExternalPlugins(options: {
         return { kind: "failed", detail: `no ${agent} in ${options.directories.join(", ")}` };
       }
       const read = readResult(run, result);
-      return isQuestion ? withPower(read, result) : read;
+      return isQuestion ? withPrivilege(withPower(read, result), run) : read;
     },
     close: () => runner.close(),
   };

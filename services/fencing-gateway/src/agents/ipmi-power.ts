@@ -2,7 +2,7 @@
  * Reads the power state of a machine behind `external/ipmi`. The plug-in only logs that state, so
  * we query the BMC with the same ipmitool and parameters that the plug-in uses.
  */
-import type { DeviceResult, FenceDevice } from "@quorate/fencing-gateway";
+import type { DeviceResult, DeviceRun, FenceDevice } from "@quorate/fencing-gateway";
 import type { RunResult } from "@quorate/runtime";
 
 export interface IpmiCall {
@@ -39,4 +39,17 @@ export function withPower(read: DeviceResult, { stdout }: RunResult): DeviceResu
   const [, state] = /\bis (on|off)\s*$/.exec(stdout) ?? [];
   if (state === undefined) return { kind: "unknown", detail: "the BMC reports neither on nor off" };
   return { ...read, powered: state === "on", detail: `the BMC reports ${state}` };
+}
+
+/**
+ * A BMC opens a session only at a level that the account has, so a reading proves the level in
+ * `priv`. Switching needs OPERATOR. Source: IPMI 2.0, appendix G.
+ */
+export function withPrivilege(read: DeviceResult, run: DeviceRun): DeviceResult {
+  if (read.kind !== "done" || run.checksPermission !== true) return read;
+  const level = run.device.parameters["priv"] || "ADMINISTRATOR";
+  if (/^(?:operator|administrator)\+?$/i.test(level)) return { ...read, maySwitch: true };
+  if (!/^(?:user|callback)\+?$/i.test(level)) return read;
+  const detail = `${read.detail}, but priv=${level} may only read. Set priv=OPERATOR`;
+  return { ...read, maySwitch: false, detail };
 }

@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { freePorts } from "@quorate/fixtures/free-ports";
 import { findDebianProgram } from "@quorate/fixtures/debian-programs";
 import { startSnmpd } from "@quorate/fixtures/snmpd";
-import { createApcPduSnmp } from "./apc-pdu-snmp.ts";
+import { createAdapters } from "../adapters.ts";
 
 const MODELS = "1.3.6.1.4.1.318.1.3.4";
 
@@ -15,12 +15,13 @@ interface Model {
   readonly name: string;
   readonly id: string;
   /** OIDs of the control, status and name columns. */
-  readonly columns: readonly [control: string, status: string, names: string];
+  readonly columns: readonly [control: string, status: string, names?: string];
   readonly rowIndexes: readonly [string, string];
   readonly on: number;
   readonly off: number;
   readonly command: number;
   readonly plug: string;
+  readonly switch?: string;
 }
 
 const MODELS_KNOWN: readonly Model[] = [
@@ -64,6 +65,27 @@ const MODELS_KNOWN: readonly Model[] = [
     command: 3,
     plug: "1:2",
   },
+  {
+    name: "MasterSwitch Plus, with the parameter switch",
+    id: `${MODELS}.4`,
+    columns: ["6.5.1.1.5", "6.7.1.1.5", "6.7.1.1.4"],
+    rowIndexes: ["1.1.1", "2.1.2"],
+    on: 1,
+    off: 2,
+    command: 3,
+    plug: "2",
+    switch: "2",
+  },
+  {
+    name: "Easy PDU, whose outlets have no names",
+    id: `${MODELS}.9`,
+    columns: ["30.6.2.1.4", "30.6.1.1.4"],
+    rowIndexes: ["1", "2"],
+    on: 2,
+    off: 1,
+    command: 2,
+    plug: "2",
+  },
 ];
 
 const USER = { name: "apc", auth: "authauthauth", priv: "privprivpriv" };
@@ -87,8 +109,7 @@ test.runIf(program).each(MODELS_KNOWN)("$name", async (model) => {
     [`${control}.${second}`]: 1,
     [`${status}.${first}`]: model.on,
     [`${status}.${second}`]: model.on,
-    [`${names}.${first}`]: "node1",
-    [`${names}.${second}`]: "node2",
+    ...(names && { [`${names}.${first}`]: "node1", [`${names}.${second}`]: "node2" }),
   };
   const agent = await startSnmpd({
     program: program!,
@@ -98,9 +119,14 @@ test.runIf(program).each(MODELS_KNOWN)("$name", async (model) => {
     rows,
     user: USER,
   });
-  const adapter = createApcPduSnmp({ secretScript: () => Promise.resolve("") });
+  const adapter = createAdapters({ agentDirectories: [] });
   const ask = (action: FenceAction, plug: string | null, way = WAYS[0]): Promise<DeviceResult> => {
-    const parameters = { ip: "127.0.0.1", udpport: String(port), ...way };
+    const parameters = {
+      ip: "127.0.0.1",
+      udpport: String(port),
+      switch: model.switch ?? "",
+      ...way,
+    };
     const device = { id: "pdu", agent: "apc-pdu-snmp", parameters };
     return adapter.run({
       device,
@@ -109,19 +135,33 @@ test.runIf(program).each(MODELS_KNOWN)("$name", async (model) => {
       target: null,
       plug,
       timeoutMs: 20_000,
+      ...(action === "status" ? { checksPermission: true } : {}),
     });
   };
   try {
     for (const way of WAYS) {
-      expect(await ask("status", model.plug, way)).toMatchObject({ powered: true });
+      expect(await ask("status", model.plug, way)).toMatchObject({
+        powered: true,
+        maySwitch: true,
+      });
     }
+    for (const snmp_version of ["1", "2c"]) {
+      const reading = await ask("status", model.plug, { snmp_version, community: "public" });
+      expect(reading).toMatchObject({ powered: true, maySwitch: false });
+      expect(reading.detail).toContain('access type "Write+"');
+    }
+    expect(agent.value(`${control}.${second}`), "a check sends no command").toBe("1");
     expect(await ask("off", model.plug)).toMatchObject({ kind: "done" });
     expect(agent.value(`${control}.${second}`)).toBe(String(model.command));
     expect(agent.value(`${control}.${first}`), "and no other").toBe("1");
-    expect(await ask("status", "node1"), "by its name").toMatchObject({ powered: true });
+    const byName = names === undefined ? { kind: "failed" } : { powered: true };
+    expect(await ask("status", "node1"), "by its name").toMatchObject(byName);
     expect(await ask("status", "node3")).toMatchObject({ kind: "failed" });
     const list = await ask("list", null);
-    expect(list.list).toContainEqual({ plug: model.plug, alias: "node2" });
+    const plug = model.switch === undefined ? model.plug : `${model.switch}:${model.plug}`;
+    expect(list).toMatchObject({
+      list: expect.arrayContaining([{ plug, alias: names ? "node2" : "" }]),
+    });
   } finally {
     await adapter.close();
     await agent.close();

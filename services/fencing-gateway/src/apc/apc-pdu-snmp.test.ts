@@ -1,10 +1,13 @@
 /** Tests against a PDU emulator over real SNMP and UDP. */
+import { createSocket } from "node:dgram";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DeviceResult, FenceAction } from "@quorate/fencing-gateway";
-import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { type PduEmulator, startPduEmulator } from "@quorate/fixtures/pdu-emulator";
+import { withPermissionCheck } from "../permission-check.ts";
 import { createApcPduSnmp } from "./apc-pdu-snmp.ts";
 
+const SET_REQUEST = 0xa3;
 const switched: string[] = [];
 let pdu: PduEmulator;
 const adapter = createApcPduSnmp({
@@ -286,4 +289,54 @@ test("close ends runs in progress", async () => {
   await new Promise((resolve) => setImmediate(resolve));
   await own.close();
   expect(await running).toMatchObject({ kind: "unknown" });
+});
+
+test("a device without a community still fences", async () => {
+  const device = {
+    id: "pdu",
+    agent: "apc-pdu-snmp",
+    parameters: { ip: pdu.address, udpport: String(pdu.port) },
+  };
+  const off = { action: "off", actionName: "off", target: "node2", plug: "2" } as const;
+  await adapter.run({ ...off, device, timeoutMs: 20_000 });
+  expect(switched).toEqual(["node2 off"]);
+});
+
+test("switch=2 does not switch the outlet of a device with one unit", async () => {
+  const detail = "no outlet 2:2: the device has one switch";
+  expect(await run("off", { parameters: { switch: "2" } })).toEqual({ kind: "failed", detail });
+  expect(switched).toEqual([]);
+});
+
+test("a device that drops writes may not switch, and only a check writes", async () => {
+  const relay = createSocket("udp4");
+  onTestFinished(() => void relay.close());
+  await new Promise<void>((resolve) => relay.bind(0, "127.0.0.1", resolve));
+  let [client, writes] = [0, 0];
+  relay.on("message", (packet, { port }) => {
+    // The type of the request follows the community
+    const isWrite = packet[packet.indexOf("private") + "private".length] === SET_REQUEST;
+    if (port !== pdu.port) client = port;
+    if (isWrite) writes += 1;
+    else relay.send(packet, port === pdu.port ? client : pdu.port, "127.0.0.1");
+  });
+  const parameters = {
+    ip: "127.0.0.1",
+    udpport: String(relay.address().port),
+    community: "private",
+  };
+  const device = { id: "pdu", agent: "apc-pdu-snmp", parameters };
+  const status = {
+    device,
+    action: "status",
+    actionName: "status",
+    target: "node2",
+    plug: "2",
+    timeoutMs: 20_000,
+  } as const;
+  const checking = withPermissionCheck(adapter);
+  expect([await checking.run(status), writes]).toMatchObject([{ powered: true }, 0]);
+  const reading = await checking.run({ ...status, checksPermission: true });
+  expect(reading).toMatchObject({ powered: true, maySwitch: false });
+  expect(reading.detail).toContain("only reads are answered");
 });

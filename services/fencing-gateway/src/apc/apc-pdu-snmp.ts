@@ -8,14 +8,17 @@ import { Timer } from "@quorate/runtime/timer";
 import {
   type Outlet,
   type OutletTable,
+  defaultSwitchOf,
   outletTables,
   outletsOf,
   rowIndexOf,
   plugAt,
 } from "./apc-outlets.ts";
 import { ABORTED, type DeviceAdapter, type SecretScript, isAborted } from "../device-adapter.ts";
+import { done, unsupportedAction } from "./outlet-rows.ts";
 import { type SnmpTarget, readSnmpTarget } from "./snmp-parameters.ts";
 import { NoSuchObject, SnmpSession, isRefusal, resultOf } from "./snmp-session.ts";
+import { testWriteAccess } from "./snmp-write-access.ts";
 
 const SYS_OBJECT_ID = "1.3.6.1.2.1.1.2.0";
 
@@ -38,6 +41,8 @@ export function createApcPduSnmp(options: { readonly secretScript: SecretScript 
       if (typeof parameters === "string") return { kind: "failed", detail: parameters };
       const target = readSnmpTarget(parameters);
       if (!target.ok) return { kind: "failed", detail: target.error };
+      const defaultSwitch = defaultSwitchOf(run);
+      if (!defaultSwitch.ok) return { kind: "failed", detail: defaultSwitch.error };
       const outlets = outletsOf(run);
       if (outlets === null) return { kind: "failed", detail: "missing or invalid plug" };
       return bounded(target.value, { run, outlets, known, running, signal });
@@ -101,24 +106,19 @@ async function perform(call: Call, known: OutletTable | null): Promise<Performed
     await session.get(SYS_OBJECT_ID);
     return { table: known, result: done("answers") };
   }
-  if (!["on", "off", "status", "list"].includes(actionName)) {
-    const detail = `action ${actionName} must be one of on, off, status, list, monitor`;
-    return { table: known, result: { kind: "failed", detail } };
-  }
+  if (!["on", "off", "status", "list"].includes(actionName))
+    return { table: known, result: unsupportedAction(actionName) };
   const table = known ?? (await findTable(call));
   if (actionName === "list") return { table, result: await list(session, table) };
   const rowIndexes = await Promise.all(
     call.outlets.map((outlet) => findRowIndex(session, table, outlet)),
   );
+  if (run.checksPermission === true) return { table, result: await testWriteAccess(session) };
   if (actionName === "status")
     return { table, result: await readPower(session, table, rowIndexes) };
   const command = table.commands[actionName === "on" ? "on" : "off"];
   for (const rowIndex of rowIndexes) await session.set(`${table.control}.${rowIndex}`, command);
   return { table, result: done("accepted") };
-}
-
-function done(detail: string): DeviceResult {
-  return { kind: "done", powered: null, targets: [], detail };
 }
 
 /**
@@ -130,17 +130,18 @@ async function findTable({ session, outlets }: Call): Promise<OutletTable> {
   const model = String(await session.get(SYS_OBJECT_ID));
   const numbered = outlets.find((outlet) => outlet.kind === "number");
   const meant = numbered ?? { kind: "number", switch: 1, outlet: 1 };
-  let refusal: unknown = new NoSuchObject("no such outlet");
   for (const table of outletTables(model)) {
     try {
       await session.get(`${table.status}.${rowIndexOf(table, meant)}`);
       return table;
     } catch (error) {
       if (!isRefusal(error)) throw error;
-      refusal = error;
     }
   }
-  throw refusal;
+  throw new NoSuchObject(
+    `no outlet ${meant.outlet} in any known table of the model ${model}: check the plug, and ` +
+      "that the device is a switched APC PDU",
+  );
 }
 
 async function findRowIndex(
@@ -154,6 +155,8 @@ async function findRowIndex(
       `no outlet ${outlet.switch}:${outlet.outlet}: the device has one switch`,
     );
   }
+  if (table.names === null)
+    throw new NoSuchObject(`no outlet ${outlet.name}: this device takes only outlet numbers`);
   const rows = await session.column(table.names);
   const found = rows.filter(({ value }) => String(value) === outlet.name);
   if (found.length === 1) return found[0]!.rowIndex;
@@ -161,10 +164,10 @@ async function findRowIndex(
 }
 
 async function list(session: SnmpSession, table: OutletTable): Promise<DeviceResult> {
-  const rows = await session.column(table.names);
+  const rows = await session.column(table.names ?? table.status);
   const outlets = rows.map(({ rowIndex, value }) => ({
     plug: plugAt(table, rowIndex),
-    alias: String(value),
+    alias: table.names === null ? "" : String(value),
   }));
   return {
     kind: "done",

@@ -1,87 +1,129 @@
 /**
- * Drives Baytech RPC power strips over SSH. A strip is selected at the `Enter Request` prompt and
- * then takes commands at its own prompt (`RPC-28A>`). A plug is an outlet number or `strip:outlet`.
+ * Drives Baytech RPC power strips over SSH. A strip takes commands at its own prompt (`RPC-28A>`),
+ * which may be behind the menu of a management module (`Enter Request`) or of an RPC-3. A plug is
+ * an outlet number or `strip:outlet`. Only a real command would show whether a login may switch.
  */
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
+import { Timer, sleep } from "@quorate/runtime/timer";
 import type { Terminal } from "../ssh/ssh-terminal.ts";
+import { outletsOf, switchOf } from "./apc-outlets.ts";
+import { errorIn, readBaytechOutlets } from "./baytech-screens.ts";
+import { commandResult, done, listResult, statusResult, unsupportedAction } from "./outlet-rows.ts";
+import { ENTER, isConfiguredPrompt, lastLine } from "./terminal-text.ts";
 
-const ENTER = "\r";
-const NUMBERED = /^(?:\d{1,3}:)?[1-9]\d{0,2}$/;
+const MODULE_MENU = /Enter Request/i;
+const STRIP_MENU = /^Enter Selection>$/i;
+const OUTLET_CONTROL = /(\d+)\)\.+Outlet Control/i;
+const PROMPT = /^RPC[^>]*>$/i;
+const QUESTION = /Y\/N/i;
+/** After this time without output, the strip has finished or is waiting for an empty line. */
+const SILENCE_MS = 300;
 
-export async function driveBaytech(
-  terminal: Terminal,
-  { actionName }: DeviceRun,
-  plugs: readonly string[],
-): Promise<DeviceResult> {
-  await terminal.read((screen) => /Enter Request[^\r\n]*$/i.test(screen));
+export async function driveBaytech(terminal: Terminal, run: DeviceRun): Promise<DeviceResult> {
+  const { actionName } = run;
+  const strip = new Strip(terminal, run);
+  const first = await terminal.read((screen) => strip.isAtPrompt(screen) || isAtMenu(screen));
   if (actionName === "monitor") {
-    terminal.send(`T${ENTER}`);
-    return done("answers", null);
+    if (MODULE_MENU.test(lastLine(first))) terminal.send(`T${ENTER}`);
+    return done("answers");
   }
+  const outlets = outletsOf(run) ?? [];
   // A command without an outlet number would apply to every outlet.
-  const unnumbered = plugs.find((plug) => !NUMBERED.test(plug));
-  if (unnumbered !== undefined) {
-    return {
-      kind: "failed",
-      detail: `no outlet ${unnumbered}: this device takes only outlet numbers`,
-    };
+  const named = outlets.find((outlet) => outlet.kind === "name");
+  if (named !== undefined) {
+    const detail = `no outlet ${named.name}: this device takes only outlet numbers`;
+    return { kind: "failed", detail };
   }
-  const places = plugs.map(parsePlug);
-  const strip = places[0]?.strip ?? "1";
-  if (places.some((place) => place.strip !== strip)) {
-    return { kind: "failed", detail: "the outlets of a node must be on one strip" };
-  }
-  const order = async (text: string): Promise<string> => {
-    terminal.send(`${text}${ENTER}`);
-    return terminal.read(isAtPrompt);
-  };
-  await order(strip);
-  const outlets = places.map(({ outlet }) => outlet);
+  const number = switchOf(run);
+  if (!number.ok) return { kind: "failed", detail: number.error };
+  if (!(await strip.select(number.value, first)))
+    return { kind: "failed", detail: `no strip ${number.value}` };
   switch (actionName) {
     case "on":
-    case "off":
-      for (const outlet of outlets) {
-        const asked = await order(`${actionName === "on" ? "On" : "Off"} ${outlet}`);
-        if (/Y\/N[^\r\n]*$/i.test(asked)) await order("Y");
-      }
-      return done("accepted", null);
+    case "off": {
+      const numbers = outlets.flatMap((outlet) => (outlet.kind === "number" ? outlet.outlet : []));
+      return commandResult(numbers, (outlet) => strip.command(`${actionName} ${outlet}`));
+    }
     case "status":
-      return readPower(await order("Status"), outlets);
-    case "list": {
-      const rows = [...outletRows(await order("Status")).keys()];
-      if (rows.length === 0) return { kind: "unverified", detail: "the device lists no outlets" };
-      return { kind: "done", powered: null, targets: rows, detail: `${rows.length} outlets` };
-    }
-    default: {
-      const detail = `action ${actionName} must be one of on, off, status, list, monitor`;
-      return { kind: "failed", detail };
-    }
+      return statusResult(readBaytechOutlets(await strip.execute("status")), outlets);
+    case "list":
+      return listResult(readBaytechOutlets(await strip.execute("status")));
+    default:
+      return unsupportedAction(actionName);
   }
 }
 
-function parsePlug(plug: string): { readonly strip: string; readonly outlet: string } {
-  const [before = "", after] = plug.split(":");
-  return after === undefined ? { strip: "1", outlet: before } : { strip: before, outlet: after };
+function isAtMenu(screen: string): boolean {
+  const line = lastLine(screen);
+  return MODULE_MENU.test(line) || STRIP_MENU.test(line);
 }
 
-function isAtPrompt(screen: string): boolean {
-  return /(?:^|[\r\n])RPC[^\r\n>]*>\s*$/i.test(screen) || /Y\/N[^\r\n]*$/i.test(screen);
-}
+class Strip {
+  readonly #terminal: Terminal;
+  readonly #run: DeviceRun;
 
-function readPower(screen: string, outlets: readonly string[]): DeviceResult {
-  const rows = outletRows(screen);
-  const missing = outlets.find((outlet) => !rows.has(outlet));
-  if (missing !== undefined) return { kind: "failed", detail: `no outlet ${missing}` };
-  const powered = outlets.some((outlet) => rows.get(outlet) === true);
-  return done(powered ? "on" : "off", powered);
-}
+  constructor(terminal: Terminal, run: DeviceRun) {
+    this.#terminal = terminal;
+    this.#run = run;
+  }
 
-/** Parses rows like `2)...node2 : On`, or table rows that end with the state. */
-function outletRows(screen: string): ReadonlyMap<string, boolean> {
-  const rows = screen.matchAll(/^\s*(\d+)\)?[.\s].*?[:\s]\s*(On|Off)\s*$/gim);
-  return new Map([...rows].map(([, number = "", state = ""]) => [number, /on/i.test(state)]));
-}
+  isAtPrompt(screen: string): boolean {
+    const line = lastLine(screen);
+    return PROMPT.test(line) || (isConfiguredPrompt(line, this.#run) && !isAtMenu(screen));
+  }
 
-function done(detail: string, powered: boolean | null): DeviceResult {
-  return { kind: "done", powered, targets: [], detail };
+  /** Goes from the first screen to the strip's prompt. Returns false if there is no such strip. */
+  async select(number: number, first: string): Promise<boolean> {
+    let screen = first;
+    if (MODULE_MENU.test(lastLine(screen))) screen = await this.#reachPrompt(String(number));
+    else if (number !== 1) return false;
+    const [, option] = OUTLET_CONTROL.exec(screen) ?? [];
+    if (STRIP_MENU.test(lastLine(screen)) && option !== undefined)
+      screen = await this.#reachPrompt(option);
+    // Noise on the serial line would spoil the first command, so an empty line goes before it
+    return this.isAtPrompt(screen) && this.isAtPrompt(await this.#reachPrompt(""));
+  }
+
+  /** Returns the reason for a refusal, or null. */
+  async command(line: string): Promise<string | null> {
+    const reply = await this.execute(line);
+    return errorIn(QUESTION.test(lastLine(reply)) ? await this.execute("Y") : reply);
+  }
+
+  execute(line: string): Promise<string> {
+    this.#terminal.send(`${line}${ENTER}`);
+    return this.#terminal.read(
+      (screen) => this.isAtPrompt(screen) || QUESTION.test(lastLine(screen)),
+    );
+  }
+
+  /** Sends the line, and then an empty line after each silence. The run's timeout bounds this. */
+  async #reachPrompt(line: string): Promise<string> {
+    const terminal = this.#terminal;
+    let hasRepeated = false;
+    const silence = new Timer(() => {
+      hasRepeated = true;
+      terminal.send(ENTER);
+      silence.restart();
+    }, SILENCE_MS);
+    terminal.send(`${line}${ENTER}`);
+    const screen = await terminal
+      .read((output) => {
+        silence.restart();
+        return this.isAtPrompt(output) || isAtMenu(output);
+      })
+      .finally(() => silence.cancel());
+    // A slow strip answers each of those lines. Such a prompt must not pass for the next reply.
+    if (hasRepeated) await this.#awaitSilence();
+    return screen;
+  }
+
+  async #awaitSilence(): Promise<void> {
+    const output = (): Promise<string> => this.#terminal.read(() => true);
+    let before: string;
+    do {
+      before = await output();
+      await sleep(SILENCE_MS);
+    } while ((await output()) !== before);
+  }
 }

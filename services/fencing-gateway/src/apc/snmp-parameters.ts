@@ -5,6 +5,7 @@
  * each packet.
  */
 import { type Result, err, ok } from "@quorate/core";
+import { FACTORY_COMMUNITY, snmpVersionOf } from "@quorate/fencing-gateway";
 import { md5Refusal } from "@quorate/runtime";
 import { parseFractionalTimeMs } from "@quorate/cib";
 
@@ -72,14 +73,10 @@ export function readSnmpTarget(parameters: Parameters): Result<SnmpTarget, strin
 function readCredentials(parameters: Parameters, problems: string[]): SnmpCredentials | null {
   const user = first(parameters, "username", "login");
   const level = parameters["snmp_sec_level"]?.toLowerCase();
-  const version =
-    parameters["snmp_version"] ??
-    (user !== undefined && (level !== undefined || parameters["community"] === undefined)
-      ? "3"
-      : "1");
-  if (version === "1") return { version: 1, community: parameters["community"] ?? "private" };
-  if (version === "2c" || version === "2")
-    return { version: 2, community: parameters["community"] ?? "private" };
+  const version = snmpVersionOf(parameters);
+  const community = parameters["community"] ?? FACTORY_COMMUNITY;
+  if (version === "1") return { version: 1, community };
+  if (version === "2c") return { version: 2, community };
   if (version !== "3") {
     problems.push("snmp_version must be one of 1, 2c, 3");
     return null;

@@ -44,8 +44,9 @@ export class SnmpSession {
     });
   }
 
-  set(oid: string, value: number): Promise<unknown> {
-    const varbind = { oid, type: snmp.ObjectType.Integer, value };
+  set(oid: string, value: number | Buffer): Promise<unknown> {
+    const { Integer, OctetString } = snmp.ObjectType;
+    const varbind = { oid, type: typeof value === "number" ? Integer : OctetString, value };
     return new Promise((resolve, reject) => {
       this.#session.set([varbind], (error, found) => settle(error, found, { resolve, reject }));
     });
@@ -89,19 +90,28 @@ export function isRefusal(error: unknown): boolean {
   return error instanceof snmp.RequestFailedError || error instanceof NoSuchObject;
 }
 
+export function isTimeout(error: unknown): boolean {
+  return error instanceof snmp.RequestTimedOutError;
+}
+
+/** Returns the name of the error status in the device's answer, such as `NoAccess`, or null. */
+export function errorStatusOf(error: unknown): string | null {
+  if (!(error instanceof snmp.RequestFailedError)) return null;
+  return snmp.ErrorStatus[error.status] ?? "error";
+}
+
 /**
  * Maps an error to a device result. net-snmp's error texts are never included, because they can
  * contain the community string or an authentication digest.
  */
 export function resultOf(error: unknown, target: SnmpTarget): DeviceResult {
-  if (error instanceof snmp.RequestTimedOutError) {
+  if (isTimeout(error)) {
     const packets = target.retries + 1;
     const waitedMs = target.packetTimeoutMs * packets;
     return { kind: "unknown", detail: `no answer to ${packets} packets in ${waitedMs} ms` };
   }
-  if (error instanceof snmp.RequestFailedError) {
-    return { kind: "failed", detail: `refused: ${snmp.ErrorStatus[error.status] ?? "error"}` };
-  }
+  const status = errorStatusOf(error);
+  if (status !== null) return { kind: "failed", detail: `refused: ${status}` };
   if (error instanceof NoSuchObject) return { kind: "failed", detail: error.message };
   if (error instanceof snmp.ResponseInvalidError) {
     const why = snmp.ResponseInvalidCode[error.code] ?? "invalid";

@@ -15,6 +15,7 @@ import {
   startRedfishServer,
 } from "@quorate/fixtures/redfish-server";
 import { createGateway } from "../gateway.ts";
+import { withPermissionCheck } from "../permission-check.ts";
 import { type RedfishOptions, createRedfish } from "./redfish-adapter.ts";
 
 const PASSWORD = 'tö:p"secret';
@@ -49,7 +50,9 @@ async function setUp(bmcOptions: Partial<BmcOptions> = {}, given: Parameters = {
   onTestFinished(() => bmc.close());
 
   function startDriver(options: Partial<RedfishOptions> = {}) {
-    const adapter = createRedfish({ secretScript: async () => PASSWORD, ...options });
+    const adapter = withPermissionCheck(
+      createRedfish({ secretScript: async () => PASSWORD, ...options }),
+    );
     const gateway = createGateway({
       core: createFencingCore({ node: "node1", stored: { authority: null, ledger: [] } }),
       store: { write: () => Promise.resolve() },
@@ -511,4 +514,57 @@ test.for([
   const { run, bmc } = await setUp({}, given);
   expect(await run("status")).toMatchObject(saying("failed", text));
   expect(bmc.requests).toEqual([]);
+});
+
+describe("a check of the permission to reset", () => {
+  const ACCOUNT = "GET /redfish/v1/AccountService/Accounts/2";
+  const ROLE = "GET /redfish/v1/AccountService/Roles/ReadOnly";
+  const ilo = { Hpe: { Privileges: { VirtualPowerAndResetPriv: true } } };
+  const json = (body: object): ApiResponse => ({ status: 200, json: body });
+
+  test.each<{ name: string; bmc: Partial<BmcOptions>; want?: boolean }>([
+    { name: "an administrator", bmc: {}, want: true },
+    { name: "an operator", bmc: { role: "Operator" }, want: true },
+    { name: "a reader", bmc: { role: "ReadOnly" }, want: false },
+    {
+      name: "a reader whose role cannot be read",
+      bmc: { role: "ReadOnly", ...answering(ROLE, { status: 403 }) },
+      want: false,
+    },
+    {
+      name: "a role with a vendor's privilege",
+      bmc: {
+        role: "ReadOnly",
+        ...answering(ROLE, json({ AssignedPrivileges: [], OemPrivileges: ["Power"] })),
+      },
+    },
+    {
+      name: "an iLO's own privilege",
+      bmc: answering(ACCOUNT, json({ UserName: "admin", RoleId: "ReadOnly", Oem: ilo })),
+      want: true,
+    },
+    { name: "an account of a directory", bmc: answering(ACCOUNT, { status: 404 }) },
+  ])("$name: $want", async ({ bmc, want }) => {
+    const { run, count } = await setUp(bmc);
+    const result = await run("status", { checksPermission: true });
+    expect(result).toMatchObject({ kind: "done", powered: true });
+    expect(result.kind === "done" ? result.maySwitch : null).toBe(want);
+    expect(count(RESET)).toBe(0);
+  });
+
+  test("is not part of a status, a monitor or a fencing", async () => {
+    const { ask, run, routes } = await setUp();
+    await run("monitor");
+    await ask("status");
+    expect(await ask("off")).toMatchObject({ outcome: "succeeded" });
+    expect(routes().filter((route) => route.includes("Account"))).toEqual([]);
+  });
+
+  test("keeps the session, although other accounts are forbidden", async () => {
+    const { run, openSession, count } = await setUp({ role: "Operator" });
+    await openSession();
+    await run("status", { checksPermission: true });
+    await openSession();
+    expect(count(LOGIN)).toBe(1);
+  });
 });

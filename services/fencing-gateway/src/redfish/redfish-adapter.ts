@@ -4,6 +4,7 @@ import { reasonOf } from "@quorate/core";
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import { Timer, sleep } from "@quorate/runtime/timer";
 import { ABORTED, type DeviceAdapter, type SecretScript, isAborted } from "../device-adapter.ts";
+import { readPermission } from "./redfish-account.ts";
 import { RedfishError, ServiceBusy } from "./redfish-answer.ts";
 import { RedfishConnection } from "./redfish-connection.ts";
 import { type RedfishTarget, readRedfishParameters } from "./redfish-parameters.ts";
@@ -75,6 +76,7 @@ export function createRedfish(options: RedfishOptions): DeviceAdapter {
     const call = { signal, keepsSession: action !== "monitor", onResetSent };
     const act = async (): Promise<DeviceResult> => {
       if (actionName === "monitor") return system.monitor(call);
+      if (run.checksPermission === true) return readPermission(session, target, signal);
       if (actionName === "status") return system.status(call);
       if (actionName === "off" && delayMs > 0) await sleep(delayMs, { signal });
       const result = await system.reset(actionName === "on", call);

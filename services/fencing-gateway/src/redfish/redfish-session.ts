@@ -83,8 +83,7 @@ export class RedfishSession {
       if (!kept.hasWorked) this.#leaksSessions = true;
       if (this.#session === kept) this.#release();
     }
-    const headers = { Authorization: `Basic ${this.#basic}` };
-    const answer = await this.#connection.send({ ...request, headers });
+    const answer = await this.#sendBasic(request);
     if (answer.status !== UNAUTHORIZED) {
       const isWanted = request.keepsSession && this.#idleTimer === null && !this.#leaksSessions;
       // Basic authentication works, so a failed login needs no handling
@@ -96,6 +95,13 @@ export class RedfishSession {
     throw new RedfishError("refused", "the service rejects the session that it has just opened");
   }
 
+  /** Reads a resource that the account may not be allowed to see. A refusal keeps the session. */
+  readOptional(link: string, signal: AbortSignal): Promise<Answer> {
+    const request = { method: "GET", link, signal } as const;
+    if (this.#session !== null) return this.#sendIn(this.#session, request);
+    return this.#sendBasic(request);
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     const timer = new Timer(() => this.#connection.close(), CLOSE_MS);
@@ -104,6 +110,11 @@ export class RedfishSession {
     await this.#logout;
     timer.cancel();
     this.#connection.close();
+  }
+
+  #sendBasic(request: Request): Promise<Answer> {
+    const headers = { Authorization: `Basic ${this.#basic}` };
+    return this.#connection.send({ ...request, headers });
   }
 
   #sendIn({ token }: Session, request: Request): Promise<Answer> {

@@ -266,3 +266,37 @@ for (const { agent, name, needs, start } of CASES) {
     },
   );
 }
+
+// Skipped without programs from Debian's archive
+test.skipIf([glue, ipmitool, ipmiSim].includes(null)).each([
+  { priv: "", maySwitch: true },
+  { priv: "OPERATOR", maySwitch: true },
+  { priv: "USER", maySwitch: false },
+])(
+  "a check of external/ipmi with priv=$priv predicts the fencing",
+  { timeout: 2 * ORDER_MS },
+  async ({ priv, maySwitch }) => {
+    const [port = 0] = await freePorts(1);
+    const agent = "external/ipmi";
+    const { start } = CASES.find((one) => one.agent === agent)!;
+    const device = await start({ dir: join(root, `priv-${port}`), port });
+    const parameters = { ...exampleOf(agent), ...device.parameters, priv };
+    const request = {
+      authority: { term: 1, view: 1 },
+      target: "node2",
+      targetBootId: null,
+      devices: [{ id: "device", agent, parameters }],
+      timeoutMs: ORDER_MS,
+    };
+    try {
+      const check = { ...request, fenceId: `check ${priv}`, checksPermission: true } as const;
+      const reply = await gateway.ask({ ...check, action: "status" });
+      expect(reply).toMatchObject({ outcome: "succeeded", powered: true, maySwitch });
+      const off = { action: "off", actionName: "off", target: "node2", plug: "node2" } as const;
+      await adapters.run({ ...off, device: request.devices[0]!, timeoutMs: ORDER_MS });
+      expect(device.hasPower()).toBe(!maySwitch);
+    } finally {
+      await device.close();
+    }
+  },
+);

@@ -24,11 +24,7 @@ import {
 } from "./ssh-terminal.ts";
 import { SshThreads } from "./ssh-threads.ts";
 
-export type Dialogue = (
-  terminal: Terminal,
-  run: DeviceRun,
-  plugs: readonly string[],
-) => Promise<DeviceResult>;
+export type Dialogue = (terminal: Terminal, run: DeviceRun) => Promise<DeviceResult>;
 
 const KEY_CHANGED = "its SSH host key has changed, so no login was tried";
 /** The fraction of a run's timeout allowed for connecting and logging in. */
@@ -79,9 +75,8 @@ async function runSession(drive: Dialogue, session: SessionOptions): Promise<Dev
   if (!login.ok) return login.error;
   const terminal = login.value;
   hold(terminal);
-  const plugs = run.plug === null ? [] : run.plug.split(",").map((plug) => plug.trim());
   try {
-    return await drive(terminal, run, plugs);
+    return await drive(terminal, run);
   } catch (error) {
     return {
       kind: "unknown",
