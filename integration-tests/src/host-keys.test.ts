@@ -18,8 +18,8 @@ async function succeed(node: string, line: string): Promise<string> {
 
 const changedKey = async (node: string) =>
   (await cluster.status(node)).conditions.find(({ kind }) => kind === "host-key-changed");
-const awaitReady = (): Promise<void> =>
-  expect.poll(async () => (await cluster.status()).twoNodes?.phase, wait).toBe("ready");
+const awaitReady = (node: string): Promise<void> =>
+  expect.poll(async () => (await cluster.status(node)).twoNodes?.phase, wait).toBe("ready");
 
 beforeAll(async () => {
   cluster = await startTestCluster({ nodes: 2, groups: 1, properties: { "two-node": "true" } });
@@ -44,7 +44,7 @@ afterAll(async () => {
 });
 
 test("a changed key is critical, and stops the checks but no fencing", async () => {
-  await awaitReady();
+  await awaitReady("node1");
   const victim = (await cluster.nodeOf(0))!;
   // The node without resources must lose a race, so it fences only if a device answers
   const survivor = NODES.find((node) => node !== victim)!;
@@ -65,8 +65,7 @@ test("a changed key is critical, and stops the checks but no fencing", async () 
   await expect.poll(() => cluster.nodeOf(0), wait).toBe(survivor);
   expect(cluster.pdu.state()[cluster.outletOf(victim)]).toBe(false);
   await cluster.powerOn(victim);
-  await cluster.settled(NODES);
-  await awaitReady();
+  await awaitReady(survivor);
 
   const { command } = (await changedKey(victim))!;
   await succeed(victim, command!.replace("quorate ", ""));
