@@ -26,6 +26,7 @@ import { withoutUnwatchedSbd } from "../dc/fencing/sbd-fencing.ts";
 import type { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import type { DcEffect } from "../io/effects.ts";
 import type { StepOutput } from "../io/step-output.ts";
+import { withChangedKeysLast } from "../fence-state/changed-host-keys.ts";
 import { disprovedDevices } from "../fence-state/disproved-devices.ts";
 import { holdsFencing } from "../fence-state/drill-hold.ts";
 import { hasPowerPlug, isQuarantined } from "../fence-state/quarantined-plugs.ts";
@@ -64,7 +65,8 @@ export function peerFencePlan(
     (device) => !disproved.has(device.id) && !isSuspectPlug(replica, device, target),
   );
   const bootId = nodes.get(target)?.bootId ?? null;
-  return withoutUnwatchedSbd(peerFencingPlan(cib, target, devices), replica, { target, bootId });
+  const plan = withChangedKeysLast(replica, peerFencingPlan(cib, target, devices));
+  return withoutUnwatchedSbd(plan, replica, { target, bootId });
 }
 
 /**

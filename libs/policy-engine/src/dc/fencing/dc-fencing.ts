@@ -15,6 +15,7 @@ import {
 } from "@quorate/fencing-gateway";
 import type { Command, FenceRecord, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
+import { withChangedKeysLast } from "../../fence-state/changed-host-keys.ts";
 import { disprovedDevices } from "../../fence-state/disproved-devices.ts";
 import { holdsFencing } from "../../fence-state/drill-hold.ts";
 import { FENCING_PAUSE_MS_MAX, planQuery } from "../../fence-state/fence-planning.ts";
@@ -292,7 +293,7 @@ export class DcFencing {
     const devices = query.devices.filter(
       (device) => !disproved.has(device.id) && whyNotReady(replica, device, waiting) === null,
     );
-    const known = fencePlan({ ...query, devices });
+    const known = withChangedKeysLast(replica, fencePlan({ ...query, devices }));
     const watched = withoutUnwatchedSbd(known, replica, waiting);
     const isByName = mayFenceByName(context, waiting.target);
     const usable = isByName ? watched : withoutDevicesByName(watched);
