@@ -1,9 +1,9 @@
 // `npm run test:upgrade`: upgrades a running cluster of the last release, node by node
-// (integration-tests/src/upgrade-*.test.ts). `--short` tests only the delivery of events.
+// (integration-tests/src/upgrade-*.test.ts). `--short` tests only events and the stores.
 import { hasCommit, makeOldRelease, selectReleases } from "./old-release.mjs";
 import { build, environment, fail, installDependencies, run } from "./setup.mjs";
 
-const SHORT_TESTS = ["src/upgrade-events.test.ts"];
+const SHORT_TESTS = ["src/upgrade-events.test.ts", "src/upgrade-store.test.ts"];
 const ALL_TESTS = [
   ...SHORT_TESTS,
   "src/upgrade-starts.test.ts",

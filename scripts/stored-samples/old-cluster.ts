@@ -134,7 +134,11 @@ export class OldCluster {
   async #addUser(name: string): Promise<void> {
     const printed = await this.run("user", "add", name, "--role", "operator");
     const [, address = "", token = ""] = /quorate login (\S+) --token (\S+)/.exec(printed) ?? [];
-    await this.release.run(this.site, `${name}-laptop`, "login", address, "--token", token);
+    const login = ["login", address, "--token", token];
+    // The node at that address may not have applied the new user yet
+    await until(`the login of ${name}`, () =>
+      this.release.run(this.site, `${name}-laptop`, ...login),
+    );
   }
 
   async #createTokens(): Promise<void> {

@@ -2,6 +2,7 @@
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { installation } from "@quorate/fixtures/installation";
 import {
   BACKUP_FILE,
@@ -33,6 +34,8 @@ const HOST = hostname();
 const UNCOMMITTED_ALARM = "the alarm during the power cut";
 /** Logs, the files that a boot replaces, and a copy of the configuration that has the machine id. */
 const NOT_STORED = ["*/*.log", "*/run", "*/boot-id", "*/quorate.yaml.last-good"];
+/** nats-server 2.9 takes a snapshot of its metadata every two minutes, and at a shutdown. */
+const METADATA_SNAPSHOT_MS = 125_000;
 
 /** Returns the path of the archive. After a failure, the site's directory stays for inspection. */
 export async function recordSample(name: string, plan: SamplePlan): Promise<string> {
@@ -70,11 +73,22 @@ async function runCluster(site: Site, plan: SamplePlan): Promise<SampleReport> {
   if (cluster.release.has("backups")) await cluster.run("backup", BACKUP_FILE);
   // JetStream does not answer once one of two nodes is lost
   const archive = await awaitDelivery(cluster, "the alarm late");
+  if (hasLoggedStreamUpdate(site)) await sleep(METADATA_SNAPSHOT_MS);
   const fenced = await cluster.fence(isPair ? "loss" : "request");
   const report = await askForReport(cluster, fenced);
   if (isPair) await cluster.cutPower();
   else await cluster.cutPowerDuringAlarm(UNCOMMITTED_ALARM);
   return { ...report, archive, uncommittedAlarm: isPair ? null : UNCOMMITTED_ALARM };
+}
+
+/**
+ * nats-server 2.10 deletes a stream if it finds an update of it in the log that 2.9 left after a
+ * crash. An upgrade stops the old server cleanly, so it never meets such a log.
+ */
+function hasLoggedStreamUpdate({ dir }: Site): boolean {
+  return globSync("*/quorate-nats/jetstream/*/_js_/_meta_/msgs/*.blk", { cwd: dir }).some((file) =>
+    readFileSync(join(dir, file)).includes("STREAM.UPDATE"),
+  );
 }
 
 async function upgrade(old: OldCluster, version: string): Promise<OldCluster> {

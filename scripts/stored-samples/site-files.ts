@@ -61,7 +61,11 @@ export function serverXml(id: string, greeting: string): string {
 }
 
 function initialCib(site: SiteLayout): string {
-  const properties = { "stonith-action": "off", "no-quorum-policy": "stop" };
+  const properties = {
+    "stonith-action": "off",
+    "no-quorum-policy": "stop",
+    ...(site.nodes.length === 2 && { "two-node": "true" }),
+  };
   const device = {
     ip: deviceAddress(site),
     udpport: String(PORTS.pdu),
