@@ -18,7 +18,9 @@ import {
 } from "./old-cluster.ts";
 import { LAST_RELEASE } from "./old-package.ts";
 
-const STORE_CHECKSUM = "sha256sum /var/lib/quorate/policy-engine/data.mdb";
+/** Leaves out the zeros at the end: a service reserves disk space before it reads its store. */
+const STORE_CHECKSUM =
+  "perl -0777 -pe 's/\\0+\\z//' /var/lib/quorate/policy-engine/data.mdb | sha256sum";
 
 // Skipped without root or the release's commit
 describe.runIf(canInstall(LAST_RELEASE))("the last release", { timeout: LIMIT_MS }, () => {
