@@ -26,6 +26,7 @@ import {
 import { openStore } from "@quorate/runtime";
 import { decodeCommand } from "@quorate/wire";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { ip } from "./testbed/bridge.ts";
 import { OLD, oldRelease } from "./testbed/rolling-upgrade.ts";
 
 const OLD_VERSION = process.env["QUORATE_OLD_VERSION"] ?? "";
@@ -39,6 +40,7 @@ const alarms: string[] = [];
 
 describe.runIf(OLD !== "")("the last release on our store", { timeout: 5 * WAIT.timeout }, () => {
   beforeAll(async () => {
+    if (process.env["QUORATE_TEST_KIND"] === "namespaces") await ip("link", "set", "lo", "up");
     sample = await upgradeSample(OLD_VERSION);
     current = { ...sample.programs, node: [...SOURCE_FLAGS, ...RECORDING_FLAGS, NODE_SOURCE] };
   }, WAIT.timeout);
@@ -62,7 +64,8 @@ describe.runIf(OLD !== "")("the last release on our store", { timeout: 5 * WAIT.
 
     const main = join(OLD, "services", "node", "src", "main.ts");
     await boot({ ...current, root: OLD, node: [main] }, LOWEST_LEVEL);
-    expect((await sample.client(report.dc).status()).version).toBe(OLD_VERSION);
+    const { nodes } = await sample.client(report.dc).status();
+    expect(nodes.find(({ name }) => name === report.dc)?.version).toBe(OLD_VERSION);
     await expectAlarms();
     await site.cutPower(...site.nodes);
   });
