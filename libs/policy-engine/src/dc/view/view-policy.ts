@@ -175,9 +175,10 @@ function judgeBoot(input: ViewInput, subject: Subject, bootId: BootId): Verdict 
   // The cluster waits for an expected node anyway. Its claim in the new view is the round trip
   const member = { node, bootId };
   if (entry !== undefined || isExpected(record)) return { kind: "member", member };
-  if (isUnheardByMajority(input, peer!)) return null;
-  const hasAnswered = input.answered.get(node) === bootId && input.isOutdated?.(node) !== null;
-  return { kind: hasAnswered ? "member" : "candidate", member };
+  // A packet tells the node's release. A node that a recovery has cut off may never send one
+  const isReleaseAwaited = input.isOutdated?.(node) === null && record.isCutOff !== true;
+  if (isReleaseAwaited || isUnheardByMajority(input, peer!)) return null;
+  return { kind: input.answered.get(node) === bootId ? "member" : "candidate", member };
 }
 
 /**
