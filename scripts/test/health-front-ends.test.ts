@@ -1,7 +1,6 @@
 /** For every entry of the catalogue of conditions, all front ends tell the same. */
 import { emptyCib, serializeCib } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { FEATURE_LEVEL } from "@quorate/core";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import { CATALOGUE, findingNamed, healthReport, weigh } from "@quorate/health";
@@ -30,10 +29,10 @@ const connect = async () =>
 const VERDICTS = ["OK", "WARNING", "CRITICAL"];
 
 /** A cluster in which one condition has lasted for a week. */
-function clusterWith(name: string, featureLevel: number = FEATURE_LEVEL) {
+function clusterWith(name: string) {
   const { scope } = CATALOGUE.get(name)!;
   const condition = findingNamed(name, VALUES);
-  const replica = { featureLevel, documents: new Map() };
+  const replica = { documents: new Map() };
   const recorded =
     scope === "view" ? [] : readProblems(problemsNote([{ ...condition, sinceMs: 0 }]));
   const found = scope === "view" || scope === "cluster" ? [condition] : [];
@@ -41,7 +40,7 @@ function clusterWith(name: string, featureLevel: number = FEATURE_LEVEL) {
     const report = healthReport({ node: "n1", found, recorded, replica, wallMs: WEEK_MS });
     const dc = name === "no-dc" ? null : "n1";
     return clusterStatusFromProto(
-      clusterStatusToProto(fakeClusterStatus({ ...report, dc, featureLevel, atMs: WEEK_MS })),
+      clusterStatusToProto(fakeClusterStatus({ ...report, dc, atMs: WEEK_MS })),
     );
   };
   const client = {
@@ -194,13 +193,3 @@ test.each([
     text: expect.stringContaining(text),
   });
 });
-
-test.each([6, FEATURE_LEVEL])(
-  "health accept at level %i says if older nodes ignore it",
-  async (level) => {
-    const { code, text } = await clusterWith("resource-banned", level).run(
-      "health accept resource-banned",
-    );
-    expect([code, text.includes("before 0.6.0")]).toEqual([0, level === 6]);
-  },
-);

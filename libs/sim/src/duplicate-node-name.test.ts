@@ -6,7 +6,6 @@
  */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
-import type { Mutation } from "./faults/mutation.ts";
 import { World } from "./world.ts";
 
 class Cluster {
@@ -14,8 +13,8 @@ class Cluster {
   readonly target: NodeName;
   readonly resources: readonly string[];
 
-  constructor(mutation: Mutation | null = null) {
-    const world = new World({ seed: 5, nodes: 3, groups: 3, mutation });
+  constructor() {
+    const world = new World({ seed: 5, nodes: 3, groups: 3 });
     this.world = world;
     for (const node of world.nodes.values()) node.powerOn();
     world.run(15_000);
@@ -65,14 +64,8 @@ class Cluster {
   }
 }
 
-test.each<{ name: string; mutation: Mutation | null }>([
-  { name: "the same machine is back", mutation: null },
-  {
-    name: "the same machine is back, with a version that sends no store id",
-    mutation: "any-store-votes",
-  },
-])("$name: its resources start at once", ({ mutation }) => {
-  const cluster = new Cluster(mutation);
+test("the same machine is back: its resources start at once", () => {
+  const cluster = new Cluster();
   cluster.world.nodes.get(cluster.target)!.powerOn();
   cluster.wait(6_000);
   expect(cluster.condition).toBe("member");

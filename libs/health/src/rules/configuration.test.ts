@@ -20,13 +20,12 @@ test.each([
   { defaults: set("is-managed", "no") },
   { defaults: set("maintenance", "true") },
   { defaults: set("maintenance", "true", rule('<rsc_expression id="e" class="ocf"/>')) },
-])("counts as maintenance, and is accepted during an upgrade: %o", (given) => {
+])("counts as maintenance, and is a warning after four hours: %o", (given) => {
   const [found] = findings(given);
   expect(found?.kind).toBe("maintenance");
-  const after = (hours: number, featureLevel: number) =>
-    weigh({ ...found, sinceMs: 0 }, { featureLevel, documents: new Map() }, hours * 3_600_000)
-      .severity;
-  expect([after(3, 8), after(5, 8), after(5, 7)]).toEqual(["info", "warning", "info"]);
+  const after = (hours: number) =>
+    weigh({ ...found, sinceMs: 0 }, { documents: new Map() }, hours * 3_600_000).severity;
+  expect([after(3), after(5)]).toEqual(["info", "warning"]);
 });
 
 test.each([

@@ -152,14 +152,14 @@ test("the paths in an included file count, and so does the metadata's", async ()
   expect(existsSync(space)).toBe(false);
 });
 
-test("no storage is created if the policy-engine does not know the mount points", async () => {
+test("no storage is created if the policy-engine refuses to list the mount points", async () => {
   const { space, run } = await makeServer({ directory: MOUNTED, parent: disk });
-  const path = join(own, "older.sock");
+  const path = join(own, "refusing.sock");
   const answer = async (line: string) =>
-    line.startsWith("storage check") ? "ok new" : "error 64 usage";
-  const older = await serveLines({ path, answer, log: silentLogger });
-  onTestFinished(() => older.close());
-  expect(await run("start", { QUORATE_ATTRIBUTES: path })).toMatch(/^1 .*quorate upgrade restart/);
+    line.startsWith("storage check") ? "ok new" : "error 69 no quorum";
+  const engine = await serveLines({ path, answer, log: silentLogger });
+  onTestFinished(() => engine.close());
+  expect(await run("start", { QUORATE_ATTRIBUTES: path })).toMatch(/^1 .*created: no quorum/);
   expect(existsSync(space)).toBe(false);
 });
 
