@@ -4,7 +4,7 @@
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
  * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
  * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
- * [--slow-bmcs] [--crowded]
+ * [--slow-bmcs] [--wrong-outlets] [--crowded]
  * [--rolling] [--planned drill|cluster-stop] [--watches] [--workload sites|pairs|disks|guests|groups]
  * [--lying-scheduler] [--site FILE] [--shrink] [--verbose]`
  * runs one simulation per seed.
@@ -75,6 +75,7 @@ const values = readToolOptions({
   nodes: { type: "string" },
   "kernel-crashes": { type: "boolean", default: false },
   "slow-bmcs": { type: "boolean", default: false },
+  "wrong-outlets": { type: "boolean", default: false },
   crowded: { type: "boolean", default: false },
   rolling: { type: "boolean", default: false },
   planned: { type: "string" },
@@ -141,6 +142,7 @@ function optionsOf(seed: number): ScenarioOptions {
     ...(mutation === null ? {} : NO_EXTRAS),
     ...(values["kernel-crashes"] ? { kernelCrashes: true } : {}),
     ...(values["slow-bmcs"] ? { slowBmcs: true } : {}),
+    ...(values["wrong-outlets"] ? { wrongOutlets: true } : {}),
     ...(values.crowded ? { crowded: true, lastingFault: null, rollingRuns: false } : {}),
     ...(values.rolling || planned !== null
       ? { rollingRuns: true, planned, backgroundTasks: true, lastingFault: null }
@@ -244,6 +246,7 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
     nodes === null ? "" : ` --nodes ${nodes}`,
     values["kernel-crashes"] ? " --kernel-crashes" : "",
     values["slow-bmcs"] ? " --slow-bmcs" : "",
+    values["wrong-outlets"] ? " --wrong-outlets" : "",
     values.crowded ? " --crowded" : "",
     values.rolling ? " --rolling" : "",
     planned === null ? "" : ` --planned ${planned}`,

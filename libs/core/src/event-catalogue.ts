@@ -494,7 +494,7 @@ export const EVENT_CATALOGUE = {
     facts: { by: "the user" },
     example: {
       node: "node2",
-      message: "root@node1 allowed fencing node2 through the plugs that a drill found miswired",
+      message: "root@node1 allowed fencing node2 through the plugs that were found miswired",
       data: { by: "root@node1" },
     },
   },

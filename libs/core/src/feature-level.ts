@@ -93,3 +93,5 @@ export const GUARDED_SNAPSHOTS_LEVEL = 10;
 export const STATUS_ONLY_LEVEL = 10;
 /** From this level on, a view records the identity of each member's machine (ADR 0022). */
 export const MACHINE_IDENTITY_LEVEL = 10;
+/** From this level on, the log has the readings of each node's plugs (ADR 0045). */
+export const PLUG_READINGS_LEVEL = 10;

@@ -46,6 +46,8 @@ export { fenceableNodes, fencingWarnings, isFencingEnabled } from "./devices/dev
 export { deviceGap, fencingGap, fencingGapText, withoutBans } from "./devices/fencing-gap.ts";
 export { boxOf, configuredPlug, plugIdentity } from "./devices/shared-outlets.ts";
 export type { FencingGap, GapQuery } from "./devices/fencing-gap.ts";
+export { nodeOutlets } from "./devices/node-outlets.ts";
+export type { NodeOutlet } from "./devices/node-outlets.ts";
 export { sharedOutletsOf } from "./devices/shared-outlets.ts";
 export { fencePlan, gatewaysFor, narrowLevels, switchingLevels } from "./devices/fence-plan.ts";
 export type { FenceLevel } from "./devices/fence-plan.ts";

@@ -85,7 +85,7 @@ export interface FenceRequest {
    */
   readonly checksPermission?: true;
   /**
-   * By device id: for how much longer an "off" may date from before the cluster's own `on`. See
+   * By device id: for how much longer an "off" may date from before the target's boot. See
    * stale-off.ts.
    */
   readonly staleOffMs?: Readonly<Record<string, number>>;

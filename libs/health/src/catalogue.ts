@@ -598,7 +598,7 @@ export const OF_CLUSTER = {
   },
   "fencing/check": {
     about:
-      'a fence device failed its last check, start, monitor or fencing. It is still used, and its "off" counts as a fencing even for a running node',
+      "a fence device failed its last check, start, monitor or fencing. It is still used, unless it is `miswired`",
     summary: "{node} cannot be fenced: its fence device failed the last check",
     remedy: "For details, run `{command}`",
     command: "quorate fence rehearse",
@@ -717,6 +717,21 @@ export const OF_CLUSTER = {
     remedy: "{advice}. {node} is lost: unless it reboots, power it off and run `{command}`",
     command: "quorate fence confirm {node}",
     evidence: "drilled",
+  },
+  "miswired/off": {
+    severity: "critical",
+    about: 'a fencing level showed "off" for a running node, and nothing else can fence the node',
+    summary: "{cause}. If {node} is lost, its resources do not start elsewhere",
+    remedy: "{advice}",
+    command: "quorate fence rehearse",
+    evidence: "checked",
+  },
+  "miswired/level": {
+    about: "the same, but another level or a watchdog is left",
+    summary: "{cause}",
+    remedy: "{advice}",
+    command: "quorate fence rehearse",
+    evidence: "checked",
   },
   "node-isolated": {
     summary:

@@ -12,6 +12,7 @@ import type { RaftStatus } from "@quorate/raft";
 import type { IdleMode } from "./consensus/idle-mode.ts";
 import type { WorkInProgress } from "./problems/awaited-work.ts";
 import type { Dc } from "./dc/dc.ts";
+import type { PlugRecorder } from "./device-checks/plug-recorder.ts";
 import type { EngineEffect, EngineInput } from "./io/engine-io.ts";
 import type { EngineConfig } from "./io/engine-config.ts";
 import type { StoredIdentity } from "./io/store-identity.ts";
@@ -56,6 +57,8 @@ export class Engine {
   readonly leases: LeaseQuorum;
   readonly idleMode: IdleMode;
   readonly fenceDrills: FenceDrills;
+  /** The checks that send their status requests past the engine pass them to this object. */
+  readonly plugs: Pick<PlugRecorder, "onRequest" | "onReply">;
   readonly ownResults: OwnResults = new OwnResults();
   readonly #parts: EngineParts;
   readonly #leader: LeaderDuties;
@@ -75,6 +78,7 @@ export class Engine {
     this.leases = parts.leases;
     this.idleMode = parts.idleMode;
     this.fenceDrills = parts.fenceDrills;
+    this.plugs = parts.plugs;
     this.#parts = parts;
     this.#leader = new LeaderDuties(parts);
     this.#raftOutput = new RaftOutput(parts, this.#leader);
@@ -271,11 +275,12 @@ export class Engine {
     }
     this.idleMode.afterStep(time.nowMs);
     // The first step also returns the constructor's effects
-    return out.takeEffects().map((effect) => this.#withStaleOff(effect, time));
+    return out.takeEffects().map((effect) => this.#prepared(effect, time));
   }
 
-  #withStaleOff(effect: EngineEffect, { nowMs }: Time): EngineEffect {
+  #prepared(effect: EngineEffect, { nowMs }: Time): EngineEffect {
     if (effect.kind !== "fenceRequest") return effect;
+    this.plugs.onRequest(effect.request);
     return { ...effect, request: this.#parts.staleOff.addTo(effect.request, nowMs) };
   }
 
@@ -298,6 +303,7 @@ export class Engine {
         contacts.note(input.report.node, time.nowMs);
         return dc.onExecutorReport(input.report, time);
       case "fenceReply":
+        this.plugs.onReply(input.reply);
         this.fenceDrills.onFenceReply(input.reply);
         twoNode.peerFailover.onFenceReply(input.reply, time);
         return dc.onFenceReply(input.reply, time);
@@ -399,6 +405,7 @@ export class Engine {
     migration.tick(time);
     if (migration.isOperating) this.fenceDrills.tick(time);
     staleOff.tick(nowMs);
+    this.#parts.plugs.tick(time);
     consensus.proposeAgain(observations.leads);
     consensus.campaignIfDue(nowMs, () => mayCampaign);
     store.persistPeerCounts(nowMs);

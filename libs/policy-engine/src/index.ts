@@ -207,3 +207,5 @@ export { leaveHolds } from "./preview/leave-holds.ts";
 export { knownHolds, plannedHolds } from "./problems/reported-holds.ts";
 export { Housekeeping } from "./io/housekeeping.ts";
 export { RecoveryWait } from "./background/recovery-wait.ts";
+export type { BootAnswer } from "./io/packet.ts";
+export { PlugRecorder } from "./device-checks/plug-recorder.ts";

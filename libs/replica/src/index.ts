@@ -26,6 +26,9 @@ export type {
   FenceDrillResult,
   QuarantinedPlug,
 } from "./state/drill-state.ts";
+export { isLastingDisproof } from "./state/plug-readings.ts";
+export type { PlugReading } from "./state/plug-readings.ts";
+export { NO_DRILLS } from "./state/drill-state.ts";
 export { draft, ownAlarm } from "./state/event-draft.ts";
 export { withFailedMonitor } from "./state/failed-monitors.ts";
 export { STARTING_TASKS, currentStreak, streakKey } from "./state/failure-streaks.ts";

@@ -1,5 +1,5 @@
 /** Runs one seed: starts a cluster, injects faults, heals them, and checks convergence. */
-import { Prng } from "@quorate/core";
+import { FEATURE_LEVEL, Prng } from "@quorate/core";
 import { type Convergence, converge } from "./checks/converge.ts";
 import { awaitIdleMode } from "./checks/idle-mode.ts";
 import { Violation } from "./checks/violation.ts";
@@ -22,6 +22,7 @@ import { RollingOperator } from "./faults/rolling-operator.ts";
 import { injectSbdFaults } from "./faults/sbd-faults.ts";
 import { injectSlowBmcs } from "./faults/slow-bmcs.ts";
 import { UnhealedFault } from "./faults/unhealed-fault.ts";
+import { WrongOutlets } from "./faults/wrong-outlets.ts";
 import type { Standing } from "./matrix/judge.ts";
 import type { FaultId } from "./matrix/table.ts";
 import { calmWorld, runCalmly } from "./sites/calm-run.ts";
@@ -120,7 +121,7 @@ export interface ScenarioOptions {
   /** The number of nodes, unless `twoNodes` is set. Default: 3 or 5. */
   readonly nodes?: number;
   /**
-   * Uses the timeouts of a real installation. This and the next six are drawn by default in the
+   * Uses the timeouts of a real installation. This and the next seven are drawn by default in the
    * runs whose profile is chosen at random, and are off in the others.
    */
   readonly production?: boolean;
@@ -130,6 +131,11 @@ export interface ScenarioOptions {
   readonly kernelCrashes?: boolean;
   /** Makes the power switches slow BMCs while the faults last. */
   readonly slowBmcs?: boolean;
+  /**
+   * Adds an outlet that is unused, swapped, locked or slow. Only with power switches at the newest
+   * feature level, and not with a lasting fault, rolling reboots or an administrator of machines.
+   */
+  readonly wrongOutlets?: boolean;
   /**
    * Runs many groups in place of a drawn site, and kills executors while they gather results. Not
    * with a lasting fault or rolling reboots.
@@ -154,6 +160,7 @@ const PERCENT = {
   rollingRuns: 40,
   slowBmcs: 25,
   crowded: 15,
+  wrongOutlets: 40,
 };
 /** Enough that each node gets more operations at once than its built-in limit. */
 const CROWDED_GROUPS_PER_NODE = 7;
@@ -175,6 +182,7 @@ export const NO_EXTRAS: Extras = {
   rollingRuns: false,
   slowBmcs: false,
   crowded: false,
+  wrongOutlets: false,
 };
 
 export function runScenario(options: ScenarioOptions): ScenarioResult {
@@ -277,11 +285,11 @@ function play({
   const isolation = isolates ? ISOLATIONS[seed % ISOLATIONS.length]! : null;
   const isCalm = profile === "daemons" && draw < 3;
   const hasRandomFaults = !isDirected && !isCalm && profile !== "recovery";
-  const { production, randomOptions, lastingFault, kernelCrashes, rollingRuns, slowBmcs, crowded } =
-    {
-      ...drawExtras(seed, { isAllowed: wanted === null && hasRandomFaults, profile }),
-      ...(hasRandomFaults ? extras : {}),
-    };
+  const { production, randomOptions, lastingFault, kernelCrashes, rollingRuns, ...more } = {
+    ...drawExtras(seed, { isAllowed: wanted === null && hasRandomFaults, profile }),
+    ...(hasRandomFaults ? extras : {}),
+  };
+  const { slowBmcs, crowded, wrongOutlets } = more;
   // Direct alarms are among the background tasks
   const needsTasks = profile === "daemons" || lastingFault !== null || isolates;
   const backgroundTasks = tasksWanted ?? (needsTasks || (wanted === null && draw < 2));
@@ -347,6 +355,10 @@ function play({
   if (world.watchdogs) world.note(`watchdogs: ${JSON.stringify(world.watchdogModel)}`);
   if (production) world.note("production timeouts");
   if (randomOptions) world.note(`options: ${JSON.stringify(world.options)}`);
+  const hasSwitches = !sbd && !fencesByWatchdog && !unfencing && !isolates;
+  const hasReadings = hasSwitches && (site?.featureLevel ?? FEATURE_LEVEL) === FEATURE_LEVEL;
+  const mayMiswire = wrongOutlets && hasReadings && !onlyResources && !isRolling;
+  const outlets = mayMiswire ? new WrongOutlets(world, seed) : null;
   let standing: Standing | null = null;
   const workload = site === null ? null : new SiteWorkload(world, site);
   const outcome = outcomeOf(world, () => {
@@ -355,6 +367,7 @@ function play({
     if (isCrowded || (crowded && site?.hasLyingScheduler === true))
       killGatheringExecutors(world, new Prng(seed ^ 0x6a7_4e2), FAULTS_MS);
     world.run(4_000 + shape.below(4_000));
+    outlets?.awaitReading();
     if (idleMode) awaitIdleMode(world);
     if (profile === "recovery") {
       injectRecovery(world, recoveryPrng);
@@ -383,6 +396,7 @@ function play({
         unhealed = new UnhealedFault(world, prng, { fault, withinMs: FAULTS_MS });
       }
       if (slowBmcs && !unfencing && !isolates) injectSlowBmcs(world, seed);
+      outlets?.inject();
       injectSbdFaults(world, { seed, lastsMs: FAULTS_MS });
       disturb(world, { seed, profile, lastsMs: FAULTS_MS });
       if (kernelCrashes) injectKernelCrashes(world, { seed, lastsMs: FAULTS_MS });
@@ -417,6 +431,7 @@ function drawExtras(
     // New draws come last, so that known seeds keep the others
     slowBmcs: has(PERCENT.slowBmcs),
     crowded: has(PERCENT.crowded),
+    wrongOutlets: has(PERCENT.wrongOutlets),
   };
 }
 

@@ -59,10 +59,10 @@ test("a rebooted node yields for as long as its stale status holds up the peer",
 });
 
 test("the stale off of a device that did not switch confirms no fencing", () => {
-  const boardSeesSupply = replace(Outlets, "showsOn", (original) => {
-    return function (this: Outlets, device, ...rest) {
-      const seen = device === "board" ? [device, "right"] : [device];
-      return seen.every((id) => original.call(this, id, ...rest));
+  const boardSeesSupply = replace(Outlets, "isOn", (original) => {
+    return function (this: Outlets, device, node, lagMs = 0) {
+      const seen = device === "board" && lagMs > 0 ? [device, "right"] : [device];
+      return seen.every((id) => original.call(this, id, node, lagMs));
     };
   });
   onTestFinished(boardSeesSupply);

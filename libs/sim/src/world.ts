@@ -27,6 +27,7 @@ import { Recipients } from "./checks/event-delivery.ts";
 import { Checker, WALL_START_MS } from "./checks/checker.ts";
 import { Health } from "./checks/health.ts";
 import { ReachableNodes } from "./checks/reachable-nodes.ts";
+import { WaitsForOn } from "./checks/waits-for-on.ts";
 import { FencingSurvivors } from "./checks/fencing-survivors.ts";
 import { Tolerance } from "./checks/pause-tolerance.ts";
 import { PeerFailovers } from "./checks/peer-failovers.ts";
@@ -145,6 +146,7 @@ export class World implements Environment {
   /** The adapter through which fencing-gateways reach their devices. */
   readonly gateways: NaiveGateway;
   readonly survivors: FencingSurvivors;
+  readonly waitsForOn: WaitsForOn = new WaitsForOn();
   readonly checker: Checker;
   readonly heard: ReachableNodes;
   readonly tolerance: Tolerance;
@@ -522,11 +524,13 @@ export class World implements Environment {
     if (engine !== null) this.survivors.asked(request, engine.replica);
     this.peerFailovers?.asked(from, request);
     this.checker.asked(from, request);
+    this.waitsForOn.asked(request);
     this.tolerance.queries.asked(engineSession ?? from, request, this.queue.nowMs);
     let answered = false;
     const answer = (reply: FenceReply | null): void => {
       if (answered) return;
       answered = true;
+      this.waitsForOn.answered(request);
       const what = VERBS[request.action] ?? "fence";
       this.note(
         `${what} ${request.target ?? ""} via ${gateway}: ${reply?.outcome ?? "unknown"} (${reply?.detail ?? "no answer"})`,

@@ -243,6 +243,8 @@ const raftPacket: Arbitrary<Packet> = fc.oneof(
     announcedMs: fromOne,
   }),
   record({ clusterId: name, kind: fc.constant("leaseGrant"), from: name, id: name }),
+  record({ clusterId: name, kind: fc.constant("bootQuery"), from: name, id: name }),
+  record({ clusterId: name, kind: fc.constant("bootAnswer"), from: name, id: name, bootId: name }),
   record({
     clusterId: name,
     kind: fc.constant("digest"),
@@ -713,6 +715,22 @@ const command: Arbitrary<Command> = fc.oneof(
     isLast: flag,
     text: line,
     changes: line,
+  }),
+  record({
+    kind: fc.constant("plugs"),
+    ...asked,
+    node: name,
+    mapped: few(name),
+    readings: few(
+      record({
+        plug: name,
+        bootId: name,
+        isOn: flag,
+        isEarly: flag,
+        hasShownOn: flag,
+        isDisproved: flag,
+      }),
+    ),
   }),
   record({ kind: fc.constant("letters"), ...asked, ids: few(fromOne), forget: flag, by: line }),
   record({ kind: fc.constant("cursor"), recipient: name, index: nat, ordinal: nat32 }),

@@ -16,7 +16,7 @@ export interface FencingGap {
 export interface GapQuery extends PlanQuery {
   /** The devices that an administrator has disabled. */
   readonly disabled: readonly FenceDevice[];
-  /** Set if `devices` lacks devices whose plugs a drill has found miswired. */
+  /** Set if `devices` lacks devices whose plugs a drill or a reading has found miswired. */
   readonly quarantine?: FencingGap | null;
 }
 

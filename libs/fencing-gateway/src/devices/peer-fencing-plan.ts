@@ -28,13 +28,21 @@ export function peerFencingPlan(
  * True if the administrator has configured delays that decide a fence race between the two nodes:
  * the first devices of their plans wait for different times, or for a random time.
  */
-export function hasRaceDelays(cib: Cib, nodes: readonly [NodeName, NodeName]): boolean {
-  return new Set(nodes.flatMap((target) => raceDelayRangeMs(cib, target))).size > 1;
+export function hasRaceDelays(
+  cib: Cib,
+  nodes: readonly [NodeName, NodeName],
+  planOf: (target: NodeName) => readonly FenceLevel[] = (target) => peerFencingPlan(cib, target),
+): boolean {
+  return new Set(nodes.flatMap((target) => raceDelayRangeMs(cib, target, planOf(target)))).size > 1;
 }
 
 /** Returns the shortest and longest wait of the target's first switch; empty if it has none. */
-export function raceDelayRangeMs(cib: Cib, target: NodeName): readonly number[] {
-  const device = switchingLevels(peerFencingPlan(cib, target))[0]?.[0]?.[0];
+export function raceDelayRangeMs(
+  cib: Cib,
+  target: NodeName,
+  plan: readonly FenceLevel[] = peerFencingPlan(cib, target),
+): readonly number[] {
+  const device = switchingLevels(plan)[0]?.[0]?.[0];
   if (device === undefined) return [];
   const ownMs = parseFractionalTimeMs(device.parameters["delay"] ?? "") ?? 0;
   return [0, 1].map((chance) => ownMs + fencingDelayMs(device, target, chance));

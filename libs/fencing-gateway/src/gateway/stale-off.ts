@@ -3,7 +3,7 @@
  * machine runs, and an agent that reads the status first does not even send its `off`. So "off"
  * proves nothing until the device has shown "on", or `statusLagMs` has passed.
  *
- * A gateway remembers its own commands. A request names those that went through other gateways.
+ * A gateway remembers its own commands. A request names the lag after any other power-on.
  * Source: docs/adr/0045-slow-devices.md.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";

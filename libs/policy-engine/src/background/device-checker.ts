@@ -41,7 +41,10 @@ export class DeviceChecker {
     const step = this.#schedule.next(engine.replica, timeOf(context));
     if (step === null) return;
     this.#isChecking = true;
-    askGateway(step.gateway, statusRequest(step, newId()), (reply) => {
+    const request = statusRequest(step, newId());
+    engine.plugs?.onRequest(request);
+    askGateway(step.gateway, request, (reply) => {
+      engine.plugs?.onReply(reply);
       if (!isDc(context)) this.#schedule.reset();
       const result = judgeStatusReply(step, reply, engine.report);
       const changes = this.#schedule.onResult(engine.replica, result, timeOf(context));

@@ -5,6 +5,7 @@ import type { Log, NodeName, Time, Timers } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { RaftStatus } from "@quorate/raft";
 import type { CommandOutcome } from "@quorate/replica";
+import type { PlugRecorder } from "../device-checks/plug-recorder.ts";
 import type { CommandDraft } from "../io/request-command.ts";
 import type { RefusalSource } from "../problems/reported-holds.ts";
 
@@ -19,6 +20,7 @@ export interface TaskContext {
     readonly raftStatus: Pick<RaftStatus, "role" | "leader">;
     readonly connectedQuorum: boolean;
     readonly isInTransition?: boolean;
+    readonly plugs?: Pick<PlugRecorder, "onRequest" | "onReply">;
     readonly report: MembershipReport | null;
   };
   readonly timers: Timers;

@@ -323,6 +323,8 @@ export function senderOf(packet: Packet): NodeName {
     case "digest":
     case "leaseRequest":
     case "leaseGrant":
+    case "bootQuery":
+    case "bootAnswer":
       return packet.from;
   }
 }

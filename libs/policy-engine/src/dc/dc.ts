@@ -28,6 +28,7 @@ import { DeviceRetries } from "./fencing/device-retries.ts";
 import { FailureDates } from "./transition/failure-dates.ts";
 import type { LocalDistrust } from "./fencing/fence-operation.ts";
 import { GatewayProbes } from "./fencing/gateway-probes.ts";
+import { PlugReader, type PlugReaderOptions } from "./fencing/plug-reader.ts";
 import { type PowerOnContext, PowerOnRetries } from "./fencing/power-on-retries.ts";
 import { RejoiningVoters } from "./fencing/rejoining-voters.ts";
 import type { RecentChecks } from "./fencing/query-suspect-power-state.ts";
@@ -79,6 +80,7 @@ interface Leading {
   readonly probes: GatewayProbes;
   readonly deviceRetries: DeviceRetries;
   readonly powerOns: PowerOnRetries;
+  readonly plugReader: PlugReader;
   readonly failureDates: FailureDates;
   viewProposedAtMs: number | null;
 }
@@ -91,6 +93,7 @@ export class Dc {
   readonly #stores: PeerStores;
   readonly #isOutdated: (node: NodeName) => boolean | null;
   readonly #liveness: Liveness;
+  readonly #plugs: Pick<PlugReaderOptions, "recorder" | "lag">;
   readonly #rejoining: RejoiningVoters;
   readonly #transitions: TransitionController;
   readonly #fencedNodes: FencedNodeMonitor = new FencedNodeMonitor();
@@ -111,6 +114,7 @@ export class Dc {
     stores: PeerStores;
     isOutdated: (node: NodeName) => boolean | null;
     liveness: Liveness;
+    plugs: Pick<PlugReaderOptions, "recorder" | "lag">;
     distrusted: LocalDistrust;
   }) {
     this.#config = options.config;
@@ -118,6 +122,7 @@ export class Dc {
     this.#stores = options.stores;
     this.#isOutdated = options.isOutdated;
     this.#liveness = options.liveness;
+    this.#plugs = options.plugs;
     this.#cibBefore = options.replica.cib;
     const { node, session, nodeActionLimit } = options.config;
     this.#rejoining = new RejoiningVoters(this.#replica, this.#config.initialDeadTimeMs);
@@ -215,6 +220,7 @@ export class Dc {
       probes: new GatewayProbes(),
       deviceRetries: new DeviceRetries({ name, replica }),
       powerOns: new PowerOnRetries({ node, name, replica, emit }),
+      plugReader: new PlugReader({ node, name, replica, emit, ...this.#plugs }),
       failureDates: new FailureDates(),
       schedulerTrigger: new SchedulerTrigger({ session, emit, nextToken: () => ++this.#token }),
       transfer: new LeadershipTransfer({ session, replica, liveness, rules, emit }),
@@ -283,6 +289,7 @@ export class Dc {
       this.#emit({ kind: "propose", command });
     leading.powerOns.tick(this.#powerOnContext(leading), time);
     this.#watchStoppedNodes(leading, time);
+    this.#readPlugs(leading, time);
     leading.schedulerTrigger.tick(time);
     if (leading.failureDates.isClockSetBack(time))
       leading.schedulerTrigger.want("the clock was set back");
@@ -310,6 +317,7 @@ export class Dc {
     const leading = this.#leading;
     if (leading === null) return;
     leading.powerOns.onReply(reply, time);
+    leading.plugReader.onReply(reply, time);
     const probe = leading.probes.onReply(reply, this.#replica);
     if (probe?.kind === "answered") {
       if (this.#transitions.awaitsFenceReply(probe.order.request.fenceId)) this.#emit(probe.order);
@@ -372,6 +380,7 @@ export class Dc {
         this.#onResults(leading, command, time);
         break;
       case "fenceStarted":
+        leading.plugReader.giveWay();
         this.#transitions.onFenceStarted(command.fenceId, this.#context(leading), time);
         break;
       case "fenceEnded":
@@ -416,6 +425,7 @@ export class Dc {
           this.#want(`${command.by} removed ${command.node}`);
         break;
       case "drill":
+      case "plugs":
       case "transitionStarted":
       case "transitionEnded":
       case "alarm":
@@ -533,6 +543,14 @@ export class Dc {
     const { devicesInUse } = this.#transitions;
     const context = { ...this.#powerOnContext(leading), devicesInUse };
     leading.stoppedNodes.advance(this.#report, context, time);
+  }
+
+  #readPlugs(leading: Leading, time: Time): void {
+    const { executors, suspectMembers, plugReader } = leading;
+    if (executors.authority === null) return;
+    const members = suspectMembers.responsive;
+    const hasSuspects = this.#liveness.suspects.some(({ symptom }) => symptom === "silent");
+    plugReader.tick({ members, hasSuspects, isSettled: this.#activity(leading) === "idle" }, time);
   }
 
   /** Transfers leadership if another node would be a better DC. */

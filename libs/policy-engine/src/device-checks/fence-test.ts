@@ -23,6 +23,7 @@ import {
 } from "@quorate/fencing-gateway";
 import type { FenceCheckResult } from "@quorate/health";
 import { type Replica, isStartedOn } from "@quorate/replica";
+import { devicesWithout, disproofGap, disprovedLevels } from "../fence-state/disproved-levels.ts";
 import { planQuery } from "../fence-state/fence-planning.ts";
 import { isIsolated } from "../fence-state/isolated-nodes.ts";
 import { witnessesIn } from "../node-state/witnesses.ts";
@@ -65,7 +66,12 @@ export function planFenceTest(replica: Replica, only: string | null): FenceTestP
     if (witnesses.includes(target) && own.every(({ device }) => hasDynamicHosts(device))) continue;
     const gap = (device: string | null, detail: string): void =>
       void gaps.push({ node: target, device, gateway: null, isProven: false, detail });
-    if (own.length === 0 && only === null) {
+    const disproved = devicesWithout(replica, target, disprovedLevels(replica, target));
+    for (const id of [...disproved].filter((one) => only === null || one === only)) {
+      const { cause, remedy } = disproofGap(replica, target)!;
+      gap(id, `${cause}. ${remedy}`);
+    }
+    if (own.length + disproved.size === 0 && only === null) {
       const { cause, remedy } = deviceGap(query);
       gap(null, `${cause}. ${remedy}`);
     }

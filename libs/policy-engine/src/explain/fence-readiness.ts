@@ -65,11 +65,11 @@ export function fenceReadiness(node: NodeName, question: Question): FenceReadine
   const hasWatchdog =
     surviving === undefined && steps.some((step) => step.devices.includes(WATCHDOG_DEVICE.id));
   const quarantine = levels.length > 0 || hasWatchdog ? undefined : miswired[0];
-  const drilled = { level: "drilled", atMs: nowMs } as const;
+  const level = quarantine?.isFromCheck === true ? "checked" : "drilled";
   const gap =
     quarantine === undefined
       ? planBlocker(node, steps.length, question)
-      : blocker("device", { ...quarantine, cause: quarantine.detail }, drilled);
+      : blocker("device", { ...quarantine, cause: quarantine.detail }, { level, atMs: nowMs });
   // A watchdog stands in for a device that fails, but not for one that reports a false success
   const blockers = [
     ...(gap === null ? wiringBlockers(node, levels, question) : [gap]),

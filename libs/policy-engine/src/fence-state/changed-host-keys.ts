@@ -1,7 +1,6 @@
 /** The fence devices whose SSH host key has changed, and has not been accepted. */
 import {
   type FenceDevice,
-  type FenceLevel,
   type HostKey,
   type HostKeys,
   HOST_KEYS_DOCUMENT,
@@ -29,22 +28,4 @@ export function changedHostKeys(
     const record = changedHostKey(keys, device);
     return record === null ? [] : { ...record, device };
   });
-}
-
-/**
- * Moves the levels that need a device with a changed key behind the others, and such a device
- * behind its alternatives. Its password is then sent only if no other device works.
- */
-export function withChangedKeysLast(
-  replica: Pick<Replica, "documents">,
-  plan: readonly FenceLevel[],
-): readonly FenceLevel[] {
-  const keys = clusterHostKeys(replica);
-  const isChanged = (device: FenceDevice): boolean => changedHostKey(keys, device) !== null;
-  const needsChanged = (level: FenceLevel): boolean => level.some((part) => part.every(isChanged));
-  const withLast = <T>(items: readonly T[], isLast: (item: T) => boolean): readonly T[] =>
-    items.toSorted((a, b) => Number(isLast(a)) - Number(isLast(b)));
-  return withLast(plan, needsChanged).map((level) =>
-    level.map((part) => withLast(part, isChanged)),
-  );
 }

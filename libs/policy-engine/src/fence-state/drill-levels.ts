@@ -4,7 +4,6 @@ import type { NodeName } from "@quorate/core";
 import {
   type FenceDevice,
   canConfirm,
-  configuredPlug,
   describeDevice,
   fencePlan,
   isFencingEnabled,
@@ -13,8 +12,10 @@ import {
   switchingLevels,
 } from "@quorate/fencing-gateway";
 import type { DrillChange, FenceDrillRequest, Replica } from "@quorate/replica";
-import { planQuery } from "./fence-planning.ts";
+import { plugName } from "./disproved-levels.ts";
+import { attemptQuery } from "./fence-planning.ts";
 import { devicesDigest } from "./off-times.ts";
+import { deviceSets } from "./power-plugs.ts";
 import { hasPowerPlug } from "./quarantined-plugs.ts";
 
 /** Covers an election, the time for which the outlets stay off, and the wait for the verdict. */
@@ -28,9 +29,8 @@ const HOLD_MS_MAX = 0xffff_ffff;
  */
 export function drillLevels(replica: Replica, node: NodeName): readonly (readonly FenceDevice[])[] {
   if (!isFencingEnabled(replica.cib.root)) return [];
-  const sets = switchingLevels(fencePlan(planQuery(replica, node)))
-    .flatMap((level) => (level.length === 1 ? level[0]!.map((one) => [one]) : [level.flat()]))
-    .filter((devices) => devices.every(canBeDrilled));
+  const plan = switchingLevels(fencePlan(attemptQuery(replica, node)));
+  const sets = deviceSets(plan).filter((devices) => devices.every(canBeDrilled));
   return [...new Map(sets.map((devices) => [devicesDigest(devices), devices])).values()];
 }
 
@@ -68,11 +68,7 @@ export function drillHoldMs(
 
 /** Names the devices with the target's plugs, for messages. */
 export function plugsText(target: NodeName, devices: readonly FenceDevice[]): string {
-  const names = devices.map((device) => {
-    const plug = configuredPlug(device, target);
-    return plug === null ? device.id : `${device.id} (plug ${plug})`;
-  });
-  return names.join(" and ");
+  return devices.map((device) => plugName(device, target)).join(" and ");
 }
 
 function canBeDrilled(device: FenceDevice): boolean {

@@ -2,6 +2,7 @@
 import { digestElement } from "@quorate/cib";
 import type { NodeName, ResourceId, WallMs } from "@quorate/core";
 import { type Replica, resourceIndex } from "@quorate/replica";
+import { devicesWithout, disproofGap, disprovedLevels } from "./disproved-levels.ts";
 import { drilledDevices } from "./drill-levels.ts";
 import { quarantineGap, quarantinedPlugs } from "./quarantined-plugs.ts";
 
@@ -22,12 +23,14 @@ export interface DrillResults {
   readonly starts: readonly DatedStart[];
   /** The last drill could not start the resource on the node. */
   readonly failedStarts: readonly (DatedStart & { readonly detail: string })[];
-  /** The quarantined plugs. `planQuery` leaves their devices out. */
+  /** The quarantined and the disproved plugs. `planQuery` leaves their devices out. */
   readonly miswired: readonly {
     readonly node: NodeName;
     readonly device: string;
     readonly detail: string;
     readonly remedy: string;
+    /** Set if a reading has shown it, and no drill. */
+    readonly isFromCheck?: true;
   }[];
 }
 
@@ -51,7 +54,13 @@ export function drillResults(replica: Replica): DrillResults {
       return { node, device, detail, remedy };
     }),
   );
-  return { fencings, starts, failedStarts, miswired };
+  const disproved = [...nodes.keys()].flatMap((node) =>
+    [...devicesWithout(replica, node, disprovedLevels(replica, node))].map((device) => {
+      const { cause: detail, remedy } = disproofGap(replica, node)!;
+      return { node, device, detail, remedy, isFromCheck: true } as const;
+    }),
+  );
+  return { fencings, starts, failedStarts, miswired: [...miswired, ...disproved] };
 }
 
 /** Returns the digest of the resource's configuration, or null if there is no such resource. */

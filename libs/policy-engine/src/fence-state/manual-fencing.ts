@@ -16,7 +16,7 @@ import {
   nodeAttribute,
   nodeState,
 } from "@quorate/replica";
-import { planQuery } from "./fence-planning.ts";
+import { attemptQuery } from "./fence-planning.ts";
 import { leftRunning, stoppedNodeFencing } from "../node-state/stopped-nodes.ts";
 
 type AttributeChange = Extract<Command, { kind: "attribute" }>;
@@ -64,7 +64,7 @@ export function whyNotFenced(replica: Replica, node: NodeName): string | null {
   const { root } = replica.cib;
   if (!isFencingEnabled(root)) return "fencing is disabled (stonith-enabled=false)";
   if (isSelfFencing(root, node)) return null;
-  const query = planQuery(replica, node);
+  const query = attemptQuery(replica, node);
   if (fencePlan(query).length > 0) return null;
   const { cause, remedy } = deviceGap(query);
   return `${cause}. ${remedy}`;

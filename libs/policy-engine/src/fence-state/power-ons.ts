@@ -14,8 +14,8 @@ import {
   showsPower,
   statusLagMs,
 } from "@quorate/fencing-gateway";
-import type { FenceDrillResult, FenceRecord, Replica } from "@quorate/replica";
-import { planQuery } from "./fence-planning.ts";
+import type { FenceRecord, Replica } from "@quorate/replica";
+import { attemptQuery } from "./fence-planning.ts";
 
 /** Has one line for each node and device: `NODE DEVICE FENCE-ID STATE`. */
 export const POWER_ONS_DOCUMENT = "power-ons";
@@ -52,7 +52,7 @@ export function unsettledPowerOns(
     const state =
       STATES.find((one) => lines.includes(`${node} ${id} ${fence.fenceId} ${one}`)) ?? "open";
     if (state === "settled") return [];
-    const device = planQuery(replica, node).devices.find((one) => one.id === id);
+    const device = attemptQuery(replica, node).devices.find((one) => one.id === id);
     if (device === undefined || !showsPower(device)) return [];
     // A level of several devices is always switched off and on, never cycled
     const restores = switched.length > 1 ? mayRestorePower(device) : needsPowerOn(device);
@@ -67,21 +67,10 @@ export function powerOnsBeforeBoot(replica: Replica, node: NodeName): readonly P
   return unsettledPowerOns(replica, node, earlier).filter(({ state }) => state !== "stays-off");
 }
 
-/** Returns the devices whose "off" may date from before the cluster's own `on`. */
-export function laggingDevices(
-  replica: Replica,
-  node: NodeName,
-  devices: readonly FenceDevice[],
-): readonly FenceDevice[] {
-  if (failedDrill(replica, node) !== undefined) return devices.filter(showsPower);
-  const ids = new Set(powerOnsBeforeBoot(replica, node).map(({ device }) => device.id));
-  return devices.filter(({ id }) => ids.has(id));
-}
-
-/** Any other drill has seen its devices show "on", or has quarantined them. */
-export function failedDrill({ drills }: Replica, node: NodeName): FenceDrillResult | undefined {
-  const last = drills.fencings.findLast(({ target }) => target === node);
-  return last?.outcome === "failed" ? last : undefined;
+/** True if the node's last reboot may have sent the device an `on`. */
+export function wasSwitchedOn({ fences }: Replica, node: NodeName, device: FenceDevice): boolean {
+  const fence = fences.findLast(({ target, action }) => target === node && action === "reboot");
+  return fence !== undefined && switchedBy(fence).includes(device.id) && mayRestorePower(device);
 }
 
 /** True if nothing has happened to the node since this fencing: no intent, confirmation or join. */

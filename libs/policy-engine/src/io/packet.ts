@@ -32,7 +32,17 @@ export type Packet = {
   /** Renewal of a watchdog lease without the leader: see lease-quorum.ts. */
   | ({ readonly kind: "leaseRequest" } & LeaseRequest)
   | { readonly kind: "leaseGrant"; readonly from: NodeName; readonly id: string }
+  /** Shows that a node runs after a device has shown it as off: see plug-recorder.ts. */
+  | { readonly kind: "bootQuery"; readonly from: NodeName; readonly id: string }
+  | ({ readonly kind: "bootAnswer" } & BootAnswer)
 );
+
+export interface BootAnswer {
+  readonly from: NodeName;
+  /** The id of the query. */
+  readonly id: string;
+  readonly bootId: BootId;
+}
 
 export type LeasePacket = Extract<Packet, { readonly kind: "leaseRequest" | "leaseGrant" }>;
 

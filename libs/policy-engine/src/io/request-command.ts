@@ -12,6 +12,7 @@ const KINDS = [
   "cibPatch",
   "fenceConfirmed",
   "drill",
+  "plugs",
   "cleanup",
   "attribute",
   "alarm",

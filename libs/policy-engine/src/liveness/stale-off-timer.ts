@@ -1,13 +1,15 @@
 /**
- * Tells gateways for how much longer a device's "off" may date from before the cluster's own `on`.
- * That `on` came before the boot that it started, so the time counts from when this process learnt
- * of the boot. Every node counts, so a new DC continues the count, and wall clocks play no part.
- * Source: docs/adr/0045-slow-devices.md.
+ * Tells gateways for how much longer a device's "off" may date from before the target's boot. The
+ * power came on before the boot, so the time counts from when this process learnt of the boot. Every
+ * node counts, so a new DC continues the count, and wall clocks play no part.
+ * Source: docs/adr/0045-slow-devices.md, rule 2.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
-import type { FenceRequest } from "@quorate/fencing-gateway";
+import type { FenceDevice, FenceRequest } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
-import { failedDrill, lagMsOf, laggingDevices } from "../fence-state/power-ons.ts";
+import { devicesAwaitingOn } from "../fence-state/disproved-levels.ts";
+import { lagMsOf } from "../fence-state/power-ons.ts";
+import { powerPlugs } from "../fence-state/power-plugs.ts";
 
 export class StaleOffTimer {
   readonly #replica: Replica;
@@ -20,26 +22,41 @@ export class StaleOffTimer {
   }
 
   tick(nowMs: MonotonicMs): void {
-    const { applied, nodes, fences } = this.#replica;
+    const { applied, nodes, fences, drills } = this.#replica;
     if (applied === this.#applied) return;
     this.#applied = applied;
     for (const [node, { bootId }] of nodes) {
-      // A fencing that the boot has overtaken restores the power when it ends
+      // A fencing that the boot has overtaken restores the power when it ends, and so does a drill
       const fence = fences.findLast((one) => one.target === node && one.bootId !== bootId);
-      const cause = [bootId, fence?.endedAtMs, failedDrill(this.#replica, node)?.id].join(" ");
+      const drill = drills.fencings.findLast(({ target }) => target === node);
+      const cause = [bootId, fence?.endedAtMs, drill?.outcome === "failed" && drill.id].join(" ");
       if (this.#starts.get(node)?.cause !== cause) this.#starts.set(node, { cause, atMs: nowMs });
     }
   }
 
+  /** Returns how much of the device's lag is left. A boot that was never admitted runs nothing. */
+  lagLeftMs(node: NodeName, device: FenceDevice, nowMs: MonotonicMs): number {
+    if ((this.#replica.nodes.get(node)?.bootId ?? null) === null) return 0;
+    this.tick(nowMs);
+    const elapsedMs = nowMs - (this.#starts.get(node)?.atMs ?? nowMs);
+    return Math.max(0, Math.ceil(lagMsOf(this.#replica, device) - elapsedMs));
+  }
+
   /** Returns the request with `staleOffMs` for the devices that need it. */
   addTo(request: FenceRequest, nowMs: MonotonicMs): FenceRequest {
-    const { target, devices } = request;
+    const { target, devices, timeoutMs } = request;
     if (target === null) return request;
-    this.tick(nowMs);
-    const elapsedMs = nowMs - (this.#starts.get(target)?.atMs ?? nowMs);
-    const left = laggingDevices(this.#replica, target, devices)
-      .map((device) => [device.id, Math.ceil(lagMsOf(this.#replica, device) - elapsedMs)] as const)
-      .filter(([, leftMs]) => leftMs > 0);
+    const replica = this.#replica;
+    const bootId = replica.nodes.get(target)?.bootId;
+    const awaitingOn = devicesAwaitingOn(replica, target);
+    const staleMs = (device: FenceDevice): number => {
+      if (awaitingOn.includes(device.id)) return Math.ceil(timeoutMs);
+      const isCurrent = powerPlugs(replica, target, [device]).every(
+        ({ reading }) => reading !== undefined && reading.bootId === bootId && !reading.isEarly,
+      );
+      return isCurrent ? 0 : this.lagLeftMs(target, device, nowMs);
+    };
+    const left = devices.map((one) => [one.id, staleMs(one)] as const).filter(([, ms]) => ms > 0);
     return left.length === 0 ? request : { ...request, staleOffMs: Object.fromEntries(left) };
   }
 }

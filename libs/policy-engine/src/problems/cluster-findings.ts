@@ -24,15 +24,16 @@ import {
   twoNodeGaps,
   unfencedWithoutPower,
 } from "@quorate/health";
-import { type Replica, miswiringOfRun, runTitle } from "@quorate/replica";
+import { NO_DRILLS, type Replica, isLost, miswiringOfRun, runTitle } from "@quorate/replica";
 import { leaseBounds } from "@quorate/watchdog";
 import { deviceEvidence } from "../device-checks/check-schedule.ts";
 import { activeResources } from "../resource-state/active-resources.ts";
 import { changedHostKeys } from "../fence-state/changed-host-keys.ts";
+import { disproofGap, disprovedLevels } from "../fence-state/disproved-levels.ts";
 import { planQuery } from "../fence-state/fence-planning.ts";
 import { isIsolated } from "../fence-state/isolated-nodes.ts";
 import { isAskedToLeave } from "../node-state/leave-request.ts";
-import { isLatestEvent, unsettledPowerOns } from "../fence-state/power-ons.ts";
+import { isLatestEvent, lagMsOf, unsettledPowerOns } from "../fence-state/power-ons.ts";
 import { quarantineGap } from "../fence-state/quarantined-plugs.ts";
 import { recordedCopies } from "../resource-state/recorded-copies.ts";
 import { witnessesIn } from "../node-state/witnesses.ts";
@@ -48,7 +49,11 @@ export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Find
   const basis = `${featureLevel} ${nodes.size}`;
   if (known.get(cib)?.basis !== basis) known.set(cib, { basis, found: setupFindings(replica) });
   const ofTargets = fenceTargets(replica, wallMs)
-    .flatMap((one) => [targetFinding(one, replica, wallMs), powerOnFinding(replica, one.node)])
+    .flatMap((one) => [
+      targetFinding(one, replica, wallMs),
+      one.quarantine === null ? disproofFinding(replica, one.node) : null,
+      powerOnFinding(replica, one.node),
+    ])
     .filter((one) => one !== null);
   const copies = recordedCopies(replica);
   const ofCopies = [
@@ -130,8 +135,8 @@ function setupFindings(replica: Replica): readonly Finding[] {
 
 function* fencingGaps(replica: Replica): Iterable<[NodeName, FencingGap]> {
   if (allFenceDevices(replica.cib.root).length === 0) return;
-  // A quarantine is not in the CIB, and has its own finding
-  const configured = { ...replica, drills: { ...replica.drills, quarantine: [] } };
+  // Quarantines and disproofs are not in the CIB, and have their own findings
+  const configured = { cib: replica.cib, drills: NO_DRILLS, plugs: new Map() };
   for (const { node } of replica.view.members) {
     const gap = fencingGap(planQuery(configured, node));
     if (gap !== null) yield [node, gap];
@@ -144,6 +149,20 @@ function shortLeases({ cib: { root }, nodes }: Replica): readonly NodeName[] {
   return [...nodes.keys()].filter(
     (node) => (noticeOf(root, node)?.resetsWithinMs ?? 0) >= resetsWithinMsMax,
   );
+}
+
+function disproofFinding(replica: Replica, node: NodeName): Finding | null {
+  const gap = disproofGap(replica, node);
+  if (gap === null) return null;
+  const values = { node, cause: gap.cause, advice: gap.remedy };
+  const hasOtherWay = fencingGap(planQuery(replica, node)) === null;
+  if (!hasOtherWay && isLost(replica, node))
+    return { ...finding("miswired/lost", values), evidence: "checked" };
+  const found = finding(hasOtherWay ? "miswired/level" : "miswired/off", values);
+  // A slow BMC shows "off" after every boot, which is no news
+  const plugs = disprovedLevels(replica, node).flatMap((level) => level.plugs);
+  if (!plugs.every(({ reading }) => reading!.isEarly && reading!.hasShownOn)) return found;
+  return { ...found, delayMs: Math.max(...plugs.map(({ device }) => lagMsOf(replica, device))) };
 }
 
 /** Reports the reboots whose power-on the DC has given up. */

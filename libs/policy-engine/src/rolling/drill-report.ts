@@ -4,7 +4,7 @@ import type { Replica } from "@quorate/replica";
 import { drillHoldMs, drillLevels, plugsText } from "../fence-state/drill-levels.ts";
 import { drillResults } from "../fence-state/drill-results.ts";
 import { devicesDigest } from "../fence-state/off-times.ts";
-import { quarantineGap } from "../fence-state/quarantined-plugs.ts";
+import { plugGap } from "../fence-state/fence-planning.ts";
 import type { ClusterSurvey } from "./cluster-survey.ts";
 import { homeFacts } from "./drill-moves.ts";
 import { workingNodes } from "./run-nodes.ts";
@@ -30,7 +30,7 @@ export function drillReport(replica: Replica, cluster: ClusterSurvey): readonly 
   const allStarts = [...failedStarts, ...starts.map((one) => ({ ...one, detail: "" }))];
   const homes = new Map(Object.entries(homeFacts(cluster)));
   return workingNodes(replica).map((node) => {
-    const gap = quarantineGap(replica, node);
+    const gap = plugGap(replica, node);
     return {
       node,
       levels: levelsOf(replica, node),

@@ -1,12 +1,13 @@
 /** Makes the components of one engine, and connects them. */
 import type { Cib } from "@quorate/cib";
-import type { Time } from "@quorate/core";
+import type { NodeName, Time } from "@quorate/core";
 import { IdleMode } from "../consensus/idle-mode.ts";
 import { RaftDriver } from "../consensus/raft-driver.ts";
 import { Dc } from "../dc/dc.ts";
 import type { CommandCodec, EngineStored } from "../io/engine-io.ts";
 import type { EngineConfig } from "../io/engine-config.ts";
 import { DeviceWarningReporter } from "../device-checks/device-warning-reporter.ts";
+import { PlugRecorder } from "../device-checks/plug-recorder.ts";
 import { StaleStoreAlarms } from "../consensus/stale-store-alarms.ts";
 import { ClusterDiscovery } from "../consensus/cluster-discovery.ts";
 import { MemberChanges } from "../requests/member-changes.ts";
@@ -64,6 +65,7 @@ export class EngineParts {
   readonly promotion: UnfinishedPromotion;
   readonly dc: Dc;
   readonly staleOff: StaleOffTimer;
+  readonly plugs: PlugRecorder;
   readonly noQuorum: NoQuorumController;
   readonly isolation: IsolationReaction = new IsolationReaction();
   readonly outages: QuorumOutages;
@@ -134,12 +136,22 @@ export class EngineParts {
       seed,
       isDc: () => this.dc.leading,
     });
+    this.plugs = new PlugRecorder({
+      name: `${config.session}/${Math.round(time.nowMs)}`,
+      replica,
+      lag: this.staleOff,
+      nowMs: () => observations.tickedAtMs,
+      askBoot: (node, id) => this.#askBoot(node, id),
+      submit: (command) =>
+        this.clientRequests.add(command.requestId, command, observations.tickedAtMs),
+    });
     this.dc = new Dc({
       config,
       replica,
       stores,
       liveness,
       isOutdated: (node) => levels.isOutdated(node),
+      plugs: { recorder: this.plugs, lag: this.staleOff },
       distrusted: (target) => twoNode.distrusted(target),
     });
     this.fenceDrills = new FenceDrills({
@@ -162,6 +174,23 @@ export class EngineParts {
 
   mayCampaign(nowMs: number): boolean {
     return this.staleStore.whyNotCampaign(nowMs) === null && this.twoNode.mayCampaign(nowMs);
+  }
+
+  answerBootQuery({ from: to, id }: { readonly from: NodeName; readonly id: string }): void {
+    const { config, store, observations, out } = this;
+    if (observations.report === null) return;
+    const answer = { from: config.node, id, bootId: observations.report.bootId };
+    if (to === config.node) return this.plugs.onBootAnswer(answer);
+    const head = store.head(store.clusterUuid!, to);
+    out.effect({ kind: "send", to, packet: { ...head, kind: "bootAnswer", ...answer } });
+  }
+
+  #askBoot(to: NodeName, id: string): void {
+    const { config, store, out } = this;
+    const query = { from: config.node, id };
+    if (to === config.node) return this.answerBootQuery(query);
+    const head = store.head(store.clusterUuid!, to);
+    out.effect({ kind: "send", to, packet: { ...head, kind: "bootQuery", ...query } });
   }
 
   get #hasWork(): boolean {

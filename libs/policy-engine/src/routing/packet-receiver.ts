@@ -65,6 +65,10 @@ export class PacketReceiver {
         // Compare only within one feature level, because other versions may keep more state
         if (packet.featureLevel === FEATURE_LEVEL) maintenance.onDigest(packet);
         return;
+      case "bootQuery":
+        return this.#parts.answerBootQuery(packet);
+      case "bootAnswer":
+        return this.#parts.plugs.onBootAnswer(packet);
     }
   }
 

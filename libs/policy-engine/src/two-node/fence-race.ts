@@ -12,8 +12,15 @@ import {
   readNvpairs,
 } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import { hasRaceDelays, observationMs, raceDelayRangeMs } from "@quorate/fencing-gateway";
 import {
+  type FenceLevel,
+  hasRaceDelays,
+  observationMs,
+  peerFencingPlan,
+  raceDelayRangeMs,
+} from "@quorate/fencing-gateway";
+import {
+  NO_DRILLS,
   type Replica,
   configuredId,
   historyOf,
@@ -21,8 +28,11 @@ import {
   nodeState,
   resourceIndex,
 } from "@quorate/replica";
+import { attemptQuery } from "../fence-state/fence-planning.ts";
+import { inTrustedOrder } from "../fence-state/level-order.ts";
 import { type MeasuredOff, measuredOff } from "../fence-state/off-times.ts";
 import { lagMsOf, powerOnsBeforeBoot } from "../fence-state/power-ons.ts";
+import { powerPlugs } from "../fence-state/power-plugs.ts";
 import { type RaceConditions, headStartMs } from "../fence-state/race-head-start.ts";
 
 /**
@@ -88,10 +98,11 @@ export function raceRole(replica: Replica, { node, peer }: Opponents): RaceRole 
       activeResources(replica, name).reduce((sum, resource) => sum + weigh(resource), 0);
     return total(node) - total(peer);
   };
+  const planOf = (target: NodeName): readonly FenceLevel[] => racePlan(replica, target);
   const times = {
     peerOff: measuredOff(replica, { gateway: peer, target: node }),
-    peerObservesMs: observationMs(replica.cib, node) + staleOffMs(replica, node),
-    deviceDelaysMs: raceDelayRangeMs(replica.cib, peer),
+    peerObservesMs: observationMs(replica.cib, node) + staleOffMs(replica, node, planOf(node)),
+    deviceDelaysMs: raceDelayRangeMs(replica.cib, peer, planOf(peer)),
   };
   const priorityDelayMs = clusterValue(replica.cib, "priority-fencing-delay");
   if (priorityDelayMs > 0) {
@@ -99,8 +110,8 @@ export function raceRole(replica: Replica, { node, peer }: Opponents): RaceRole 
     if (lead !== 0) return { ...times, yields: lead < 0, delayMs: priorityDelayMs };
   }
   const protectionMs = (target: NodeName): number =>
-    raceDelayRangeMs(replica.cib, target).reduce((sum, ms) => sum + ms, 0);
-  const hasDelays = hasRaceDelays(replica.cib, [node, peer]);
+    raceDelayRangeMs(replica.cib, target, planOf(target)).reduce((sum, ms) => sum + ms, 0);
+  const hasDelays = hasRaceDelays(replica.cib, [node, peer], planOf);
   const lead =
     (hasDelays ? protectionMs(node) - protectionMs(peer) : 0) ||
     leadOver(({ isPromoted }) => (isPromoted ? 2 : 1));
@@ -125,9 +136,24 @@ export function raceDelayMs(role: RaceRole, setback: Setback, race: RaceConditio
   );
 }
 
-/** The peer's `off` may be skipped while this node's device shows the "off" of its last reboot. */
-function staleOffMs(replica: Replica, node: NodeName): number {
-  const lagging = powerOnsBeforeBoot(replica, node);
+/**
+ * Returns the plan whose first device decides the race. Without readings it is the configured plan,
+ * as for a peer of the previous release, which does not allow for a drill's quarantine either.
+ */
+function racePlan(replica: Replica, target: NodeName): readonly FenceLevel[] {
+  const { devices } = attemptQuery({ ...replica, drills: NO_DRILLS }, target);
+  return inTrustedOrder(replica, target, peerFencingPlan(replica.cib, target, devices));
+}
+
+/**
+ * The peer's `off` may be skipped while this node's device shows an "off" from before its boot.
+ * Only evidence of that counts: a device that is merely unread usually shows "on" to the peer.
+ */
+function staleOffMs(replica: Replica, node: NodeName, plan: readonly FenceLevel[]): number {
+  const showingOff = powerPlugs(replica, node, plan.flat(2)).filter(
+    ({ reading }) => reading?.isOn === false && reading.isEarly && reading.bootId !== null,
+  );
+  const lagging = [...powerOnsBeforeBoot(replica, node), ...showingOff];
   return Math.max(0, ...lagging.map(({ device }) => lagMsOf(replica, device)));
 }
 

@@ -26,10 +26,11 @@ import { withoutUnwatchedSbd } from "../dc/fencing/sbd-fencing.ts";
 import type { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import type { DcEffect } from "../io/effects.ts";
 import type { StepOutput } from "../io/step-output.ts";
-import { withChangedKeysLast } from "../fence-state/changed-host-keys.ts";
 import { disprovedDevices } from "../fence-state/disproved-devices.ts";
 import { holdsFencing } from "../fence-state/drill-hold.ts";
-import { hasPowerPlug, isQuarantined } from "../fence-state/quarantined-plugs.ts";
+import { attemptQuery } from "../fence-state/fence-planning.ts";
+import { inTrustedOrder } from "../fence-state/level-order.ts";
+import { hasPowerPlug } from "../fence-state/quarantined-plugs.ts";
 
 type Started = Extract<Command, { kind: "fenceStarted" }>;
 export type FenceEnded = Extract<Command, { kind: "fenceEnded" }>;
@@ -61,11 +62,11 @@ export function peerFencePlan(
   const { cib, nodes } = replica;
   if (!isFencingEnabled(cib.root)) return [];
   const disproved = new Set([...disprovedDevices(replica, target), ...distrusted]);
-  const devices = fenceDevices(cib.root).filter(
+  const devices = attemptQuery(replica, target).devices.filter(
     (device) => !disproved.has(device.id) && !isSuspectPlug(replica, device, target),
   );
   const bootId = nodes.get(target)?.bootId ?? null;
-  const plan = withChangedKeysLast(replica, peerFencingPlan(cib, target, devices));
+  const plan = inTrustedOrder(replica, target, peerFencingPlan(cib, target, devices));
   return withoutUnwatchedSbd(plan, replica, { target, bootId });
 }
 
@@ -81,7 +82,7 @@ function isSuspectPlug(replica: Replica, device: FenceDevice, peer: NodeName): b
     drill?.phase === "switching" &&
     drill.boots.some(({ node, bootId }) => node !== peer && nodes.get(node)?.bootId !== bootId);
   const mayBeSwapped = holdsFencing(drill, peer) && (drill?.target !== peer || hasVictim);
-  return (mayBeSwapped && hasPowerPlug(device)) || isQuarantined(replica, device, peer);
+  return mayBeSwapped && hasPowerPlug(device);
 }
 
 /** True if only SBD could fence the node, whose current boot has not announced its devices. */

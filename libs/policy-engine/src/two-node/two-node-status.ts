@@ -3,7 +3,7 @@ import type { NodeName } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 import { secondsText } from "../liveness/format-seconds.ts";
 import { holdsFencing } from "../fence-state/drill-hold.ts";
-import { quarantineGap } from "../fence-state/quarantined-plugs.ts";
+import { plugGap } from "../fence-state/fence-planning.ts";
 import type { PeerFailoverProgress } from "./peer-failover.ts";
 
 /**
@@ -68,7 +68,7 @@ export function drillNote(
   { node, peer }: Pick<TwoNodeFacts, "node" | "peer">,
 ): string | null {
   const drill = state.drills.current;
-  if (!holdsFencing(drill, peer)) return quarantineGap(state, peer)?.cause ?? null;
+  if (!holdsFencing(drill, peer)) return plugGap(state, peer)?.cause ?? null;
   return drill?.target === peer
     ? `a drill is switching ${peer} off and on`
     : `it went down during the drill of ${node}, so the plugs may be swapped. ${node} switches ` +

@@ -3,6 +3,7 @@ import { DRILL_LEVEL, type NodeName } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import type { DrillChange, FenceDrill, FenceDrillPhase } from "../state/drill-state.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
+import { withUnreadPlugs } from "../state/plug-readings.ts";
 import type { Applied, Replica } from "../state/replica.ts";
 
 type DrillCommand = Extract<Command, { kind: "drill" }>;
@@ -98,6 +99,9 @@ function applyEnd(replica: Replica, drill: FenceDrill, change: Change<"end">): A
     fencings: [...others, result].slice(-FENCINGS_MAX),
     quarantine: [...kept, ...change.quarantine].slice(-QUARANTINE_MAX),
   };
+  // The drill may have switched a plug whose status has yet to show that
+  if (outcome === "failed" && drill.phase !== "checking")
+    replica.plugs = withUnreadPlugs(replica.plugs, target, { clearsDisproofs: false });
   return { events: [endEvent(drill, change)], error: null };
 }
 
@@ -131,11 +135,16 @@ function applyClear(
   { atMs, by }: DrillCommand,
 ): Applied {
   const { quarantine } = replica.drills;
-  const cleared = nodesOf(quarantine).filter((node) => nodes.includes(node));
+  const disproved = [...replica.plugs].flatMap(([node, readings]) =>
+    readings.some(({ isDisproved }) => isDisproved) ? { node } : [],
+  );
+  const cleared = nodesOf([...quarantine, ...disproved]).filter((node) => nodes.includes(node));
+  for (const node of cleared)
+    replica.plugs = withUnreadPlugs(replica.plugs, node, { clearsDisproofs: true });
   const kept = quarantine.filter(({ node }) => !cleared.includes(node));
   replica.drills = { ...replica.drills, quarantine: kept };
   const events = cleared.map((node) => {
-    const message = `${by} allowed fencing ${node} through the plugs that a drill found miswired`;
+    const message = `${by} allowed fencing ${node} through the plugs that were found miswired`;
     return draft("fencing.quarantine-cleared", "warning", atMs, message, { node, data: { by } });
   });
   return { events, error: null };

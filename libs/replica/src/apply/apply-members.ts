@@ -6,6 +6,7 @@ import type { Command, MemberChange } from "../state/command.ts";
 import { withoutResultsOf } from "../state/drill-state.ts";
 import { draft } from "../state/event-draft.ts";
 import { releaseNode } from "../state/ledger-updates.ts";
+import { withoutPlugsOf } from "../state/plug-readings.ts";
 import { type Applied, type Replica, newNodeRecord } from "../state/replica.ts";
 import { changeNodeState, setNodeStatus, withoutNode } from "../state/status-section.ts";
 
@@ -52,6 +53,7 @@ export function applyMembers(replica: Replica, index: LogIndex, command: ChangeM
     replica.drills = withoutResultsOf(replica.drills, node);
   if (change === "remove") {
     replica.nodes.delete(node);
+    replica.plugs = withoutPlugsOf(replica.plugs, node);
     releaseNode(replica, node);
     replica.ledger.covered.delete(node);
     replica.unreached.delete(node);

@@ -10,6 +10,7 @@ import { applyFenceConfirmed, applyFenceEnded, applyFenceStarted } from "./apply
 import { applyCleanup } from "./apply-cleanup.ts";
 import { applyResults, setTransientAttribute } from "./apply-results.ts";
 import { applyMembers } from "./apply-members.ts";
+import { applyPlugs } from "./apply-plugs.ts";
 import { applyRolling } from "./apply-rolling.ts";
 import { applyTransitionEnded, applyTransitionStarted } from "./apply-transition.ts";
 import { applyJoined, applyView } from "./apply-view.ts";
@@ -90,6 +91,8 @@ function dispatch(replica: Replica, index: LogIndex, command: Command): Applied 
       return applyFenceConfirmed(replica, command);
     case "drill":
       return applyDrill(replica, command);
+    case "plugs":
+      return applyPlugs(replica, command);
     case "transitionStarted":
       return applyTransitionStarted(replica, command);
     case "transitionEnded":

@@ -21,6 +21,7 @@ import type { PatchPart } from "./cib-patch.ts";
 import type { DrillChange } from "./drill-state.ts";
 import type { Grant } from "./holder-ledger.ts";
 import type { MemberList } from "./member-list.ts";
+import type { PlugReading } from "./plug-readings.ts";
 import type { RunChange } from "./rolling-run.ts";
 
 export interface ViewMember {
@@ -177,6 +178,16 @@ export type Command =
       readonly requestId: string;
       readonly by: string;
       readonly change: DrillChange;
+    }
+  /** New readings of a node's plugs: see plug-readings.ts. From feature level 10 on. */
+  | {
+      readonly kind: "plugs";
+      readonly atMs: WallMs;
+      readonly requestId: string;
+      readonly node: NodeName;
+      /** All plugs that the configuration names for the node. The entries of others are dropped. */
+      readonly mapped: readonly string[];
+      readonly readings: readonly PlugReading[];
     }
   /** An administrator confirms that the node is off. Rejected if the node is a member. */
   | {

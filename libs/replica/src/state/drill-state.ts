@@ -101,7 +101,7 @@ export type DrillChange =
       readonly quarantine: readonly QuarantinedPlug[];
     }
   | { readonly kind: "starts"; readonly starts: readonly DrilledStart[] }
-  /** An administrator ends the quarantine of these nodes' plugs. */
+  /** An administrator ends the quarantine and the disproofs of these nodes' plugs. */
   | { readonly kind: "clear"; readonly nodes: readonly NodeName[] };
 
 export const NO_DRILLS: DrillState = { current: null, fencings: [], starts: [], quarantine: [] };

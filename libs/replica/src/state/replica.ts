@@ -25,6 +25,7 @@ import type { EventDraft } from "./event-draft.ts";
 import { type HolderLedger, emptyLedger } from "./holder-ledger.ts";
 import { type LedgerNotes, restoredNotes } from "./ledger-notes.ts";
 import type { Roster } from "./member-list.ts";
+import type { PlugTable } from "./plug-readings.ts";
 import type { ResourceIndex } from "./resource-index.ts";
 import type { RollingRun } from "./rolling-run.ts";
 
@@ -228,6 +229,7 @@ export interface Replica {
   /** The boots that have a fence intent, oldest first: see fence-intents.ts. */
   readonly fencedBootIds: Set<string>;
   drills: DrillState;
+  plugs: PlugTable;
   readonly outbox: ClusterEvent[];
   readonly cursors: Map<string, { readonly index: LogIndex; readonly ordinal: number }>;
   readonly decisions: Map<ResourceId, readonly DecisionRecord[]>;
@@ -278,6 +280,7 @@ export function createReplica(nodes: readonly NodeName[], cib: Cib): Replica {
     fences: [],
     fencedBootIds: new Set(),
     drills: NO_DRILLS,
+    plugs: new Map(),
     outbox: [],
     cursors: new Map(),
     decisions: new Map(),

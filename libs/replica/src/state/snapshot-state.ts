@@ -38,6 +38,8 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   readonly fencedBootIds: readonly string[];
   /** Absent until the first drill. */
   readonly drills?: Replica["drills"];
+  /** Absent until the first reading, which needs feature level 10. */
+  readonly plugs?: Entries<Replica["plugs"]>;
   readonly unreached: readonly string[];
   /** The following fields are absent in snapshots from versions before feature level 4. */
   readonly founding?: string;
@@ -97,6 +99,7 @@ export function captureState(replica: Replica): CapturedState {
     fences: [...fences],
     fencedBootIds: [...replica.fencedBootIds],
     ...(isEmpty(replica.drills) ? {} : { drills: replica.drills }),
+    ...(replica.plugs.size === 0 ? {} : { plugs: [...replica.plugs] }),
     outbox: [...outbox],
     cursors: [...replica.cursors],
     decisions: [...replica.decisions],
@@ -145,6 +148,7 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
   replica.deletions = state.deletions ?? [];
   replica.notes = restoredNotes(state.notes);
   replica.drills = state.drills ?? NO_DRILLS;
+  replica.plugs = new Map(state.plugs ?? []);
   replica.fences.splice(0, Infinity, ...state.fences);
   replica.deadLetters.splice(0, Infinity, ...(state.deadLetters ?? []));
   replica.cibHistory.splice(0, Infinity, ...(state.cibHistory ?? []));

@@ -338,6 +338,7 @@ export class Checker {
       fences,
       fencedBootIds: [...fencedBootIds],
       drills: replica.drills,
+      plugs: [...replica.plugs],
       cursors: [...cursors],
       displaced: [...displaced],
       // The elements of a CIB from a snapshot have other line numbers. Digests omit the messages

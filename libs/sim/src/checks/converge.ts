@@ -125,6 +125,26 @@ export function attend(world: World): void {
     else if (!node.up) node.start();
   }
   retryLetters(world);
+  clearDisproofs(world);
+}
+
+/** Acts like `quorate drill clear`, for the plugs that showed "off" while a device was faulty. */
+function clearDisproofs(world: World): void {
+  for (const node of world.nodes.values()) {
+    if (node.engine?.raftStatus.role !== "leader") continue;
+    const nodes = [...node.engine.replica.plugs].flatMap(([name, readings]) =>
+      readings.some(({ isDisproved }) => isDisproved) ? name : [],
+    );
+    if (nodes.length === 0) continue;
+    world.note(`an operator clears the plugs of ${nodes.join(", ")}`);
+    const requestId = `clear-${world.nextNumber()}`;
+    const about = { atMs: node.time().wallMs, requestId, by: "an operator" };
+    node.request(
+      requestId,
+      { kind: "drill", change: { kind: "clear", nodes }, ...about },
+      () => {},
+    );
+  }
 }
 
 /** Acts like `quorate resource cleanup` for the failures that never expire. */

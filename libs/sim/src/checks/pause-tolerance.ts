@@ -41,8 +41,8 @@ interface Death {
   readonly atMs: number;
   readonly wasDc: boolean;
   /**
-   * True if the machine's fence devices show it as off, and the DC has not reached its rate limit
-   * for status queries.
+   * True if the machine's fence devices show it as off, that cannot date from before its boot, and
+   * the DC has not reached its rate limit for status queries.
    */
   readonly isVisible: boolean;
   /** The highest `pause-tolerance` that any node has had in its CIB since the machine stopped. */
@@ -165,11 +165,14 @@ export class Tolerance {
   #noteDeath({ name, bootId }: Machine): void {
     const { queue, power } = this.#world;
     const hasQueries = queue.nowMs - this.queries.lastAtMs(name) > QUERY_WINDOW_MS;
+    const readings = this.silences.newest?.plugs.get(name) ?? [];
+    const current = readings.filter((one) => one.bootId === bootId && !one.isEarly);
+    const feeders = power.plan.devices.filter(({ feeds }) => feeds.includes(name));
     this.#deaths.set(name, {
       bootId,
       atMs: queue.nowMs,
       wasDc: this.silences.newest?.view.dc === name,
-      isVisible: power.isUnplugged(name) && hasQueries,
+      isVisible: power.isUnplugged(name) && hasQueries && current.length >= feeders.length,
       toleranceMs: 0,
     });
   }

@@ -25,7 +25,7 @@ export class StatusQueries {
     if (isAdvisory !== true || target === null) return;
     if (request.action === "on") return;
     // The reads that follow each reboot, and those of background tasks, have limits of their own
-    const asker = fenceId.startsWith("task-") ? "task" : "suspect";
+    const asker = ["task-", "plug/"].find((prefix) => fenceId.startsWith(prefix)) ?? "suspect";
     const purpose = fenceId.startsWith("power-on/") ? `reboot of ${targetBootId}` : asker;
     if (purpose === "suspect") this.#lastAtMs.set(target, nowMs);
     for (const { id } of devices) {

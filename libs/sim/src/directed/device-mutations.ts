@@ -1,11 +1,22 @@
 /** The directed mutations of the rules for isolating and slow devices, and for confirmations. */
 import { AGENT_TABLE, GatewayLoop } from "@quorate/fencing-gateway";
-import { DcFencing, PeerFencing, PowerOnRetries, StaleOffTimer } from "@quorate/policy-engine";
+import {
+  DcFencing,
+  PeerFencing,
+  PlugRecorder,
+  PowerOnRetries,
+  StaleOffTimer,
+} from "@quorate/policy-engine";
 import { type Undo, replace } from "../faults/patch-methods.ts";
 import { FenceDevices } from "../world/fence-devices.ts";
 import { confirmDuringAttempt } from "./confirmation-scenarios.ts";
 import { type DirectedMutation, STILL_RUNS } from "./directed-mutation.ts";
 import { isolateHungNode } from "./isolation-scenarios.ts";
+import {
+  hangAfterCycleByHand,
+  hangBehindOnlyOutlet,
+  hangBehindUnusedOutlet,
+} from "./plug-scenarios.ts";
 import {
   confirmDuringRetries,
   hangAfterReboot,
@@ -86,6 +97,27 @@ export const DEVICE_MUTATIONS: readonly DirectedMutation[] = [
     fault: "a node whose status says off is not switched off",
     patch: skipOffIfShownOff,
     scenario: hangAfterStartByHand,
+    want: /n1 is not switched off$/,
+  },
+  {
+    name: "unused-outlet-confirms",
+    fault: 'a level is used although one of its plugs has never shown "on"',
+    patch: disproveNothing,
+    scenario: hangBehindUnusedOutlet,
+    want: STILL_RUNS,
+  },
+  {
+    name: "early-disproof-expires",
+    fault: 'a plug that has shown "off" for the running node is believed once the lag has passed',
+    patch: disproveNothing,
+    scenario: hangBehindOnlyOutlet,
+    want: STILL_RUNS,
+  },
+  {
+    name: "stale-off-after-cycle-by-hand",
+    fault: 'the "off" from before a power-on by hand confirms a fencing',
+    patch: () => replace(StaleOffTimer, "lagLeftMs", () => () => 0),
+    scenario: hangAfterCycleByHand,
     want: STILL_RUNS,
   },
 ];
@@ -100,6 +132,10 @@ function skipOffIfShownOff(): Undo {
       });
     };
   });
+}
+
+function disproveNothing(): Undo {
+  return replace(PlugRecorder, "onBootAnswer", () => () => {});
 }
 
 function trustStaleOff(): Undo {

@@ -90,7 +90,7 @@ export function fenceDuringRetries(options: Options = {}): void {
   stage.forbid("a late on starts n1", 25_000, () => stage.victim.powered);
 }
 
-/** The cluster cannot allow for a power-on by hand, so only the command itself ends this boot. */
+/** The device still shows "off" after a power-on by hand. The `off` must be sent all the same. */
 export function hangAfterStartByHand(): void {
   const plan = devicePlan({ layout: "one", action: "off", initialNodes: [], prng: new Prng(1) });
   const stage = new BmcStage("lags", 0, { plan });
@@ -102,7 +102,8 @@ export function hangAfterStartByHand(): void {
   victim.powerOn();
   stage.awaitReturn(10_000);
   victim.pause({ lastsMs: 200_000, stopsClock: false, buffered: 0, readsFirst: true });
-  stage.await("n1 is not fenced", 10_000, () => stage.condition === "fenced");
+  stage.await("n1 is not switched off", 10_000, () => !victim.powered);
+  stage.await("n1 is not fenced", 3 * LAG_MS, () => stage.condition === "fenced");
 }
 
 function rebootedStage(options: Options): BmcStage {

@@ -20,10 +20,11 @@ export class Stage {
   readonly nodes: readonly SimNode[];
 
   /** By default, there are three nodes and one group, which runs on n1. */
-  constructor(options: Partial<WorldOptions>) {
+  constructor(options: Partial<WorldOptions>, beforeBoot: (world: World) => void = () => {}) {
     const world = new World({ seed: SEED, nodes: 3, groups: 1, mutation: null, ...options });
     this.world = world;
     this.nodes = [...world.nodes.values()];
+    beforeBoot(world);
     for (const node of this.nodes) node.powerOn();
     const isReady = ({ name, engine }: SimNode): boolean =>
       (engine?.twoNodes?.phase ?? "ready") === "ready" &&

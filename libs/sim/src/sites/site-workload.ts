@@ -250,7 +250,11 @@ export class SiteWorkload implements Workload {
   }
 
   onSwitchOff(node: NodeName): void {
-    if (this.#leader?.replica.drills.current?.target === node) this.judge.onFenceRequest(node);
+    const replica = this.#leader?.replica;
+    const { bootId } = this.#world.nodes.get(node)!;
+    const isAdmitted = replica?.nodes.get(node)?.bootId === bootId;
+    const isEarlyStart = !isAdmitted && this.#world.waitsForOn.mayHit(node, bootId);
+    if (replica?.drills.current?.target === node || isEarlyStart) this.judge.onFenceRequest(node);
     this.judge.onSwitchOff(node);
   }
 

@@ -7,7 +7,7 @@ import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import type { DevicePlan, Layout } from "./fence-device-wiring.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { Logins } from "./fence-device-logins.ts";
-import { type CableSwap, Outlets, type PowerSwitch } from "./outlets.ts";
+import { type CableSwap, type OutletFlaw, Outlets, type PowerSwitch } from "./outlets.ts";
 import type { SlowBmc } from "./slow-bmc.ts";
 import { StorageAccess } from "./storage-access.ts";
 
@@ -151,7 +151,7 @@ export class FenceDevices {
   }
 
   get isFaulty(): boolean {
-    return this.#faults.size > 0 || this.#dead.size > 0;
+    return this.#faults.size > 0 || this.#dead.size > 0 || this.#outlets.hasFlaws;
   }
 
   /** True if any device has had a fault or given a wrong or delayed power status in this run. */
@@ -259,7 +259,19 @@ export class FenceDevices {
     this.#outlets.swap = swap;
   }
 
+  /** Gives an outlet a flaw until `healAll`. It excuses no violation of an invariant. */
+  spoil(device: string, node: NodeName, flaw: OutletFlaw): void {
+    this.#hasEverFailed = true;
+    this.#outlets.spoil(device, node, flaw);
+  }
+
+  /** Switches one outlet on or off at the device. */
+  switchByHand(device: string, node: NodeName, isOn = true): void {
+    this.#outlets.set(device, node, isOn);
+  }
+
   healAll(): void {
+    this.#outlets.repair();
     for (const resume of this.#stalled ?? []) this.#queue.after(0, resume);
     this.#stalled = null;
     this.#faults.clear();
@@ -319,7 +331,9 @@ export class FenceDevices {
       reply(result);
     };
     const isQuery = action === "status" && target !== null && !this.#isFencing(gateway, target);
-    const fault = isQuery ? this.statusFaults.get(device.id) : undefined;
+    // A false "on" would hide an unused outlet from the cluster
+    const mayDistort = isQuery && !this.#outlets.isUnused(device.id, target);
+    const fault = mayDistort ? this.statusFaults.get(device.id) : undefined;
     this.#serve(gateway, run, fault === undefined ? answer : this.#distorted(run, fault, answer));
   }
 
@@ -433,7 +447,7 @@ export class FenceDevices {
   /** Performs the action, and returns the power status that the device then reports. */
   #act({ device, target, action }: DeviceRun): boolean | null {
     if (target === null) return null;
-    const isCrossed = this.#faults.get(device.id) === "crossed";
+    const isCrossed = this.#faults.get(device.id) === "crossed" && !this.#outlets.hasFlaws;
     const meant = isCrossed ? neighbourOf(target) : target;
     const id = isCrossed ? this.#feederOf(meant, device.id) : device.id;
     if (action === "on") this.#machines.unfence(meant);

@@ -17,6 +17,13 @@ export interface CableSwap {
   readonly devices: readonly string[];
 }
 
+export interface OutletFlaw {
+  /** The machine gets this supply from a socket that no device controls. */
+  readonly isUnused: boolean;
+  /** The outlet ignores commands. */
+  readonly isLocked: boolean;
+}
+
 interface Change {
   readonly atMs: number;
   readonly isOn: boolean;
@@ -41,7 +48,7 @@ export class Outlets {
    * on.
    */
   readonly #changes = new Map<string, readonly Change[]>();
-  readonly #pluggedInAtMs = new Map<string, number>();
+  readonly #flaws = new Map<string, OutletFlaw>();
 
   constructor(options: { plan: DevicePlan; now: () => number; machines: PowerSwitch }) {
     this.#plan = options.plan;
@@ -56,15 +63,24 @@ export class Outlets {
     return changes.findLast(({ atMs }) => atMs <= thenMs)?.isOn ?? true;
   }
 
-  /**
-   * Returns the state that a lagging BMC shows. A power-on by hand shows at once, because the
-   * cluster can allow only for its own.
-   */
-  showsOn(device: string, node: NodeName, lagMs: number): boolean {
-    const byHandAtMs = this.#pluggedInAtMs.get(`${device}/${node}`) ?? -Infinity;
-    const thenMs = Math.max(this.#now() - lagMs, byHandAtMs);
-    const changes = this.#changes.get(`${device}/${node}`) ?? [];
-    return changes.findLast(({ atMs }) => atMs <= thenMs)?.isOn ?? true;
+  get hasFlaws(): boolean {
+    return this.#flaws.size > 0;
+  }
+
+  isUnused(device: string, node: NodeName): boolean {
+    return this.#flaws.get(`${device}/${node}`)?.isUnused === true;
+  }
+
+  /** An unused outlet begins as off. */
+  spoil(device: string, node: NodeName, flaw: OutletFlaw): void {
+    this.#flaws.set(`${device}/${node}`, flaw);
+    if (flaw.isUnused) this.#changes.set(`${device}/${node}`, [{ atMs: -Infinity, isOn: false }]);
+  }
+
+  /** Unlocks all outlets, and moves the cables back to the unused ones, which it switches on. */
+  repair(): void {
+    for (const [key, { isUnused }] of this.#flaws) if (isUnused) this.#changes.delete(key);
+    this.#flaws.clear();
   }
 
   /**
@@ -72,7 +88,9 @@ export class Outlets {
    * and boots when every circuit has power again.
    */
   set(device: string, plug: NodeName, isOn: boolean): void {
+    if (this.#flaws.get(`${device}/${plug}`)?.isLocked === true) return;
     this.#note(device, plug, isOn);
+    if (this.isUnused(device, plug)) return;
     const node = this.#otherEnd(device, plug);
     const life = this.#machines.life(node);
     const isFed = this.miswired.has(node) || this.#isFed(node);
@@ -83,9 +101,8 @@ export class Outlets {
   /** Switches on all of the machine's outlets by hand. */
   plugIn(node: NodeName): void {
     for (const { id, feeds } of this.#plan.devices) {
-      if (!feeds.includes(node) || this.isOn(id, node)) continue;
+      if (!feeds.includes(node) || this.isOn(id, node) || this.isUnused(id, node)) continue;
       this.#note(id, node, true);
-      this.#pluggedInAtMs.set(`${id}/${node}`, this.#now());
     }
   }
 
@@ -105,7 +122,7 @@ export class Outlets {
     const { circuits, devices } = this.#plan;
     const feeders = devices.filter(({ id, feeds }) => {
       const plug = this.#otherEnd(id, node);
-      return feeds.includes(plug) && this.isOn(id, plug);
+      return feeds.includes(plug) && (this.isOn(id, plug) || this.isUnused(id, plug));
     });
     return circuits.every((circuit) => feeders.some(({ id }) => circuit.includes(id)));
   }

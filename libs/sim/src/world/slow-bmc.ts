@@ -46,7 +46,7 @@ export class SlowBmc {
         return action === "on" && leftMs() > 0 ? REFUSED : act();
       case "lags":
       case "refuses-second-off": {
-        const powered = outlets.showsOn(device.id, target, this.#lastsMs);
+        const powered = outlets.isOn(device.id, target, this.#lastsMs);
         if (action === "status" || (action === "off" && !powered))
           return { kind: "done", powered, targets: [], detail: powered ? "on" : "off" };
         const isSecond = action === "off" && !outlets.isOn(device.id, target);

@@ -18,6 +18,7 @@ import { drillFromProto, drillToProto } from "./command-drill.ts";
 import { documentFromProto, documentToProto } from "./command-replicated-document.ts";
 import { lettersFromProto, lettersToProto } from "./command-dead-letters.ts";
 import { membersFromProto, membersToProto } from "./command-members.ts";
+import { plugsFromProto, plugsToProto } from "./command-plugs.ts";
 import { rollingFromProto, rollingToProto } from "./command-rolling.ts";
 import {
   joinedFromProto,
@@ -143,6 +144,8 @@ function kindToProto(command: Command): NonNullable<CommandProto["kind"]> {
       return { $case: "fenceConfirmed", value: fenceConfirmedToProto(command) };
     case "drill":
       return { $case: "drill", value: drillToProto(command) };
+    case "plugs":
+      return { $case: "plugs", value: plugsToProto(command) };
     case "transitionStarted":
       return { $case: "transitionStarted", value: transitionStartedToProto(command) };
     case "transitionEnded":
@@ -190,6 +193,8 @@ function commandFromProto(proto: CommandProto | null | undefined): Command {
       return fenceConfirmedFromProto(known.value, atMs);
     case "drill":
       return drillFromProto(known.value, atMs);
+    case "plugs":
+      return plugsFromProto(known.value, atMs);
     case "transitionStarted":
       return transitionStartedFromProto(known.value, atMs);
     case "transitionEnded":

@@ -23,11 +23,18 @@ function replicaAfter({ nodes, emptyCib, entries }) {
   return replica;
 }
 
+/** No earlier release has the readings of plugs. */
+function earlierState(replica) {
+  const { plugs, ...state } = plainState(replica);
+  expect(plugs).toEqual({});
+  return state;
+}
+
 function replay(log) {
   const replica = replicaAfter(log);
   // Below feature level 8, the holder ledger is not part of the replicated state
   expect(stateOf(replica)).not.toHaveProperty("ledger");
-  const { stagedPatches, deletions, ledger: _local, ...state } = plainState(replica);
+  const { stagedPatches, deletions, ledger: _local, ...state } = earlierState(replica);
   expect(stagedPatches).toEqual({});
   expect(deletions).toEqual([]);
   return state;
@@ -40,11 +47,11 @@ function replayWithoutDrills(log) {
 }
 
 test.each(logsOf("0.8.0"))("a log of 0.8.0 replays to exactly its state: $profile", (log) => {
-  expect(plainState(replicaAfter(log))).toEqual(log.state);
+  expect(earlierState(replicaAfter(log))).toEqual(log.state);
 });
 
 test.each(logsOf("0.7.0"))("a log of 0.7.0 replays to exactly its state: $profile", (log) => {
-  expect(plainState(replicaAfter(log))).toEqual(log.state);
+  expect(earlierState(replicaAfter(log))).toEqual(log.state);
 });
 
 test.each(logsOf("0.6.0"))("a log of 0.6.0 replays to exactly its state: $profile", (log) => {

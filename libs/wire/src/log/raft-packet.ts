@@ -2,7 +2,7 @@
  * Converts the packets on `quorate.<cluster>.raft.<node>` to and from protobuf: Raft messages,
  * `Hello` messages, state digests and proposals forwarded to the leader.
  */
-import type { Hello, LeaseRequest, Packet } from "@quorate/policy-engine";
+import type { BootAnswer, Hello, LeaseRequest, Packet } from "@quorate/policy-engine";
 import { RaftPacketProto, type HelloProto } from "../gen/quorate/raft/v1/packet.ts";
 import { messageFromProto, messageToProto } from "./raft-message.ts";
 import {
@@ -23,6 +23,8 @@ const inHello = fieldsOf("Hello");
 const inDigest = fieldsOf("StateDigest");
 const inLease = fieldsOf("LeaseRequest");
 const inGrant = fieldsOf("LeaseGrant");
+const inQuery = fieldsOf("BootQuery");
+const inAnswer = fieldsOf("BootAnswer");
 const inPropose = fieldsOf("ForwardedProposal");
 
 export function encodeRaftPacket(packet: Packet): Uint8Array {
@@ -64,7 +66,11 @@ function bodyToProto(packet: Packet): NonNullable<RaftPacketProto["body"]> {
     case "leaseRequest":
       return { $case: "leaseRequest", value: checkedLeaseRequest(packet) };
     case "leaseGrant":
-      return { $case: "leaseGrant", value: checkedLeaseGrant(packet) };
+      return { $case: "leaseGrant", value: checkedIds(packet, inGrant) };
+    case "bootQuery":
+      return { $case: "bootQuery", value: checkedIds(packet, inQuery) };
+    case "bootAnswer":
+      return { $case: "bootAnswer", value: checkedBootAnswer(packet) };
   }
 }
 
@@ -96,7 +102,11 @@ function raftPacketFromProto(proto: RaftPacketProto): Packet {
     case "leaseRequest":
       return { ...head, kind: "leaseRequest", ...checkedLeaseRequest(body.value) };
     case "leaseGrant":
-      return { ...head, kind: "leaseGrant", ...checkedLeaseGrant(body.value) };
+      return { ...head, kind: "leaseGrant", ...checkedIds(body.value, inGrant) };
+    case "bootQuery":
+      return { ...head, kind: "bootQuery", ...checkedIds(body.value, inQuery) };
+    case "bootAnswer":
+      return { ...head, kind: "bootAnswer", ...checkedBootAnswer(body.value) };
   }
 }
 
@@ -109,11 +119,15 @@ function checkedLeaseRequest({ from, id, bootId, announcedMs }: LeaseRequest): L
   };
 }
 
-function checkedLeaseGrant({ from, id }: { from: string; id: string }): {
-  from: string;
-  id: string;
-} {
-  return { from: text(from, inGrant("from")), id: text(id, inGrant("id")) };
+function checkedIds(
+  { from, id }: { from: string; id: string },
+  at: ReturnType<typeof fieldsOf>,
+): { from: string; id: string } {
+  return { from: text(from, at("from")), id: text(id, at("id")) };
+}
+
+function checkedBootAnswer(answer: BootAnswer): BootAnswer {
+  return { ...checkedIds(answer, inAnswer), bootId: text(answer.bootId, inAnswer("boot_id")) };
 }
 
 /** Decodes the sender's feature level, which is absent in packets from version 0.1.0. */

@@ -21,7 +21,7 @@ import type { RehearseFencingRequestProto, RehearseFencingResponseProto } from "
 import type { Requests } from "./submit-to-log.ts";
 
 export interface FenceTestParts {
-  readonly engine: Pick<Engine, "replica" | "report">;
+  readonly engine: Pick<Engine, "replica" | "report"> & Partial<Pick<Engine, "plugs">>;
   /** Never rejects. */
   readonly askGateway: (gateway: NodeName, request: FenceRequest) => Promise<FenceReply>;
   readonly newId: () => string;
@@ -40,7 +40,10 @@ async function checkDevice(
   { engine, askGateway, newId }: FenceTestParts,
   step: FenceTestStep,
 ): Promise<DeviceCheckResult> {
-  const reply = await askGateway(step.gateway, statusRequest(step, newId()));
+  const request = statusRequest(step, newId());
+  engine.plugs?.onRequest(request);
+  const reply = await askGateway(step.gateway, request);
+  engine.plugs?.onReply(reply);
   return judgeStatusReply(step, reply, engine.report);
 }
 

@@ -15,10 +15,10 @@ import {
 } from "@quorate/fencing-gateway";
 import type { Command, FenceRecord, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
-import { withChangedKeysLast } from "../../fence-state/changed-host-keys.ts";
 import { disprovedDevices } from "../../fence-state/disproved-devices.ts";
 import { holdsFencing } from "../../fence-state/drill-hold.ts";
-import { FENCING_PAUSE_MS_MAX, planQuery } from "../../fence-state/fence-planning.ts";
+import { FENCING_PAUSE_MS_MAX, attemptQuery } from "../../fence-state/fence-planning.ts";
+import { inTrustedOrder } from "../../fence-state/level-order.ts";
 import { otherMachineText } from "../../node-state/new-boot.ts";
 import { cancelRequest, withdrawalRequest } from "./cancel-request.ts";
 import { type DcFencingContext, FenceOperation, type TargetStatus } from "./fence-operation.ts";
@@ -257,7 +257,7 @@ export class DcFencing {
    * was added. After the wait, the fencing continues without that device.
    */
   #awaitsReading(replica: Replica, { target }: Waiting, { nowMs }: Time): boolean {
-    const devices = fencePlan(planQuery(replica, target)).flat(2);
+    const devices = fencePlan(attemptQuery(replica, target)).flat(2);
     return this.#readingWait.leftMs(devices, nowMs) > 0;
   }
 
@@ -289,11 +289,11 @@ export class DcFencing {
       ...disprovedDevices(replica, waiting.target),
       ...(context.distrusted?.(waiting.target) ?? []),
     ]);
-    const query = planQuery(replica, waiting.target, context.members);
+    const query = attemptQuery(replica, waiting.target, context.members);
     const devices = query.devices.filter(
       (device) => !disproved.has(device.id) && whyNotReady(replica, device, waiting) === null,
     );
-    const known = withChangedKeysLast(replica, fencePlan({ ...query, devices }));
+    const known = inTrustedOrder(replica, waiting.target, fencePlan({ ...query, devices }));
     const watched = withoutUnwatchedSbd(known, replica, waiting);
     const isByName = mayFenceByName(context, waiting.target);
     const usable = isByName ? watched : withoutDevicesByName(watched);

@@ -4,6 +4,7 @@ import { FEATURE_LEVEL } from "@quorate/core";
 import { type FenceRequest, fenceDevices } from "@quorate/fencing-gateway";
 import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
+import { PlugRecorder } from "../../device-checks/plug-recorder.ts";
 import type { DcEffect } from "../../io/effects.ts";
 import { StaleOffTimer } from "../../liveness/stale-off-timer.ts";
 import { raceRole } from "../../two-node/fence-race.ts";
@@ -25,6 +26,7 @@ class Reboot {
   readonly context = { authority: AUTHORITY, members: ["b", "a"] };
   readonly #effects: DcEffect[] = [];
   readonly #retries: PowerOnRetries;
+  readonly #recorder: PlugRecorder;
   #time = { nowMs: 0, wallMs: 0 };
 
   constructor() {
@@ -39,6 +41,14 @@ class Reboot {
     this.replica = replica;
     const emit = (effect: DcEffect): void => void this.#effects.push(effect);
     this.#retries = new PowerOnRetries({ node: "a", name: "1", replica, emit });
+    this.#recorder = new PlugRecorder({
+      name: "a",
+      replica,
+      lag: new StaleOffTimer(replica),
+      nowMs: () => this.#time.nowMs,
+      askBoot: (from, id) => this.#recorder.onBootAnswer({ from, id, bootId: "second" }),
+      submit: (command) => this.commit(command),
+    });
     this.join("first");
     this.intend("reboot", "first");
     const result = { outcome: "succeeded", device: "bmc", detail: "" } as const;
@@ -81,6 +91,7 @@ class Reboot {
     for (let leftMs = lastsMs; leftMs > 0; leftMs -= STEP_MS) {
       const nowMs = this.#time.nowMs + STEP_MS;
       this.#time = { nowMs, wallMs: nowMs };
+      this.#recorder.tick(this.#time);
       this.#retries.tick(this.context, this.#time);
       while (this.#effects.length > 0) this.#perform(this.#effects.shift()!);
     }
@@ -94,7 +105,10 @@ class Reboot {
     const id = devices[0]?.id ?? "";
     const outcome = action === "on" ? "failed" : "succeeded";
     const answer = { device: id, powered: this.showsOn.includes(id), detail: "", targets: [] };
-    this.#retries.onReply({ fenceId, outcome, ...answer, elapsedMs: 0 }, this.#time);
+    const reply = { fenceId, outcome, ...answer, elapsedMs: 0 } as const;
+    this.#recorder.onRequest(effect.request);
+    this.#recorder.onReply(reply);
+    this.#retries.onReply(reply, this.#time);
   }
 }
 
@@ -131,6 +145,8 @@ test.each(["intent", "confirmation"])("a new %s cancels a reboot that is settled
 
 test("a node that is started after the last retry yields for the lag", () => {
   const reboot = new Reboot();
+  const shown = { isOn: true, isEarly: false, hasShownOn: true, isDisproved: false };
+  reboot.replica.plugs = new Map([["c", [{ plug: "#bmc c", bootId: "first", ...shown }]]]);
   reboot.showsOn = ["other"];
   reboot.run(130_000);
   reboot.join("second");
@@ -138,12 +154,11 @@ test("a node that is started after the last retry yields for the lag", () => {
   expect(reboot.extraRaceDelayMs).toBe(70_000);
 });
 
-test("a power supply that stays off is trusted after the lag, also after a restart", () => {
+test("a device that stays off beside the running node is no longer awaited", () => {
   const reboot = new Reboot();
   reboot.showsOn = ["other"];
   reboot.join("second");
-  reboot.run(60_000);
-  expect(reboot.distrusted).toEqual(["bmc"]);
-  reboot.run(50_000);
+  reboot.run(110_000);
   expect([reboot.distrusted, reboot.extraRaceDelayMs]).toEqual([[], 0]);
+  expect(reboot.replica.plugs.get("c")).toMatchObject([{ isDisproved: true }, { isOn: true }]);
 });

@@ -39,7 +39,7 @@ export function addDrillCommands(program: Command, cli: Cli): void {
   withOutputAs(results).action(cli.action((flags: ResultFlags) => showResults(cli, flags)));
   const clear = drill
     .command("clear")
-    .description("allow fencing through plugs that a drill found miswired, once they are right")
+    .description("allow fencing through plugs that were found miswired, once they are right")
     .argument("<node...>", "the nodes whose cabling you have corrected");
   addChangeAction(cli, clear, clearQuarantine);
 }

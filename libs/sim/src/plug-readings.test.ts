@@ -1,0 +1,67 @@
+/** The readings of plugs in whole clusters. device-mutations.ts has further scenarios. */
+import { describe, expect, test } from "vitest";
+import {
+  AFTER_LAG_MS,
+  PlugStage,
+  hangBehindOnlyOutlet,
+  hangBehindUnusedOutlet,
+} from "./directed/plug-scenarios.ts";
+import { QUICK_TIMING } from "./world/timing.ts";
+
+const TWO_NODES = { nodes: 2, twoNodes: true };
+
+function disproved({ dc }: PlugStage): number {
+  return dc.engine!.replica.plugs.get("n1")!.filter(({ isDisproved }) => isDisproved).length;
+}
+
+test.each([hangBehindOnlyOutlet, hangBehindUnusedOutlet])("two nodes: %o", (scenario) => {
+  expect(() => scenario(TWO_NODES)).not.toThrow();
+});
+
+describe.each([{ nodes: 3 }, TWO_NODES])("$nodes nodes", (size) => {
+  test("a loss of power just after the join does not wait for the tolerance or a lag", () => {
+    const stage = new PlugStage([], { ...size, pauseToleranceMs: 10_000 });
+    stage.world.power.unplug("n1");
+    stage.node("n1").powerOff();
+    stage.await("g0 has not moved", 4_000, () => stage.hasMoved);
+    expect(disproved(stage)).toBe(0);
+  });
+});
+
+test("a node that is missing at a cold start is fenced without a lag", () => {
+  const stage = new PlugStage([]);
+  for (const node of stage.nodes) node.powerOff();
+  stage.world.power.unplug("n1");
+  for (const name of ["n2", "n3"]) stage.node(name).powerOn();
+  const withinMs = QUICK_TIMING.initialDeadTimeMs + 8_000;
+  expect(() => stage.await("g0 has not moved", withinMs, () => stage.hasMoved)).not.toThrow();
+});
+
+test("the periodic check finds supplies that are off one by one, and then both", () => {
+  const timing = { ...QUICK_TIMING, deviceCheckIntervalMs: 10_000 };
+  const stage = new PlugStage([], { layout: "pair", backgroundTasks: true, timing });
+  const { power } = stage.world;
+  power.miswired.add("n1");
+  stage.run(AFTER_LAG_MS);
+  power.switchByHand("right", "n1", false);
+  stage.run(20_000);
+  power.switchByHand("right", "n1", true);
+  power.switchByHand("left", "n1", false);
+  stage.run(20_000);
+  expect(disproved(stage)).toBe(0);
+  power.switchByHand("right", "n1", false);
+  stage.run(20_000);
+  expect(disproved(stage)).toBe(2);
+});
+
+test("a settled cluster reads no plug", () => {
+  const stage = new PlugStage([], { layout: "levels" });
+  stage.run(2_000);
+  let requests = 0;
+  stage.world.power.slowness = () => {
+    requests += 1;
+    return 0;
+  };
+  stage.run(AFTER_LAG_MS);
+  expect([requests, stage.dc.engine!.replica.plugs.get("n3")!.length]).toEqual([0, 3]);
+});
