@@ -54,7 +54,7 @@ export const OF_DC = {
     remedy: "For a fix, run: {command}",
     command: "quorate why {id}",
     delayMs: 1_000,
-    causes: ["fencing/lost", "miswired/lost"],
+    causes: ["fencing/lost", "fencing/replaced", "miswired/lost"],
   },
   "resource-stopped/on-fail": {
     severity: "critical",
@@ -74,7 +74,7 @@ export const OF_DC = {
     summary: "{id} is running, but no instance is promoted: {cause}",
     remedy: "For a fix, run: {command}",
     command: "quorate why {id}",
-    causes: ["fencing/lost", "miswired/lost"],
+    causes: ["fencing/lost", "fencing/replaced", "miswired/lost"],
     blocksWork: true,
   },
   "resource-blocked/failure": {
@@ -255,7 +255,7 @@ export const OF_DC = {
     accept: "possible",
     legacy: "none",
     delayMs: 60_000,
-    causes: ["fencing/lost", "miswired/lost", "resource-stopped/paused"],
+    causes: ["fencing/lost", "fencing/replaced", "miswired/lost", "resource-stopped/paused"],
     blocksWork: true,
   },
   "redundancy/instance": {
@@ -299,7 +299,13 @@ export const OF_DC = {
     command: "quorate readiness --lose {example}",
     evidence: "simulated",
     accept: "possible",
-    causes: ["failover-fault", "no-fencing/device", "fencing/lost", "miswired/lost"],
+    causes: [
+      "failover-fault",
+      "no-fencing/device",
+      "fencing/lost",
+      "fencing/replaced",
+      "miswired/lost",
+    ],
     legacy: "none",
   },
   "no-failover/domain": {
@@ -506,7 +512,7 @@ export const OF_CLUSTER = {
     summary: "{id} has no primary, because acknowledged commits may be only on {nodes}",
     remedy: "Bring the database back on {nodes}. To lose those commits instead, run: {command}",
     command: "quorate resource accept-loss {id} --node {peer}",
-    causes: ["fencing/lost", "miswired/lost"],
+    causes: ["fencing/lost", "fencing/replaced", "miswired/lost"],
     legacy: "none",
   },
   "promotion-unproven/unknown": {
@@ -514,14 +520,14 @@ export const OF_CLUSTER = {
     summary: "{id} has no primary, because no copy is known to have all commits: {cause}",
     remedy: "Repair that. To risk the loss of commits instead, run: {command}",
     command: "quorate resource accept-loss {id} --node {peer}",
-    causes: ["fencing/lost", "miswired/lost"],
+    causes: ["fencing/lost", "fencing/replaced", "miswired/lost"],
     legacy: "none",
   },
   "promotion-unproven/applying": {
     severity: "critical",
     summary: "{id} has no primary until the received commits are applied on {nodes}",
     remedy: "End any query or lock that delays the replay there",
-    causes: ["fencing/lost", "miswired/lost"],
+    causes: ["fencing/lost", "fencing/replaced", "miswired/lost"],
     legacy: "none",
   },
   "resource-lost": {
@@ -576,6 +582,15 @@ export const OF_CLUSTER = {
     severity: "critical",
     summary: "{node} is lost and could not be fenced, so its resources stay DOWN",
     remedy: "Power it off, then run `{command}`",
+    command: "quorate fence confirm {node}",
+    hasOwnEvents: true,
+    legacy: "problem",
+  },
+  "fencing/replaced": {
+    severity: "critical",
+    about: "the same, and another machine has its name",
+    summary: "{node} is lost and could not be fenced, so its resources stay DOWN",
+    remedy: "Power the PREVIOUS machine named {node} off, then run `{command}`",
     command: "quorate fence confirm {node}",
     hasOwnEvents: true,
     legacy: "problem",

@@ -23,6 +23,7 @@ import {
   type HeardBoot,
   type HeardStore,
   doubtAboutBoot,
+  hasLoggedOtherMachine,
 } from "./node-state/new-boot.ts";
 import type { Electorate } from "./consensus/voters.ts";
 import { Witness } from "./consensus/witness.ts";
@@ -241,10 +242,13 @@ export class Engine {
     return this.#inDoubt(reachable, "other-store");
   }
 
-  /** Nodes that were last heard from another machine, while the previous one may still run. */
+  /** Nodes that were heard from another machine, while the previous one may still run. */
   get onOtherMachines(): readonly NodeName[] {
-    const { report } = this;
-    return this.#inDoubt(report === null ? [] : [report, ...report.peers], "other-machine");
+    const { report, replica } = this;
+    const heard = this.#inDoubt(report === null ? [] : [report, ...report.peers], "other-machine");
+    return [...replica.nodes.keys()].filter(
+      (node) => heard.includes(node) || hasLoggedOtherMachine(replica, node),
+    );
   }
 
   #inDoubt(boots: readonly HeardBoot[], doubt: BootDoubt): readonly NodeName[] {

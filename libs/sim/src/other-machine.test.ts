@@ -38,15 +38,22 @@ function recordOf(site: ScriptedSite, node = "n1") {
   return site.dc?.engine?.replica.nodes.get(node);
 }
 
+function stop(site: ScriptedSite, node: string): void {
+  site.attribute(node, "shutdown", "1");
+  site.need("the leave", () => recordOf(site, node)?.condition === "left");
+  site.node(node).powerOff();
+  site.run(5_000);
+}
+
 function advice(node: SimNode): string {
   return JSON.stringify(conditionsOn(node));
 }
 
 /** Returns the error message, or "done". */
-function confirm(site: ScriptedSite, on: string): string {
+function confirm(site: ScriptedSite, on: string, target = "n1"): string {
   let answer = "no answer";
   const requestId = `request-${site.world.nextNumber()}`;
-  const command = { kind: "fenceConfirmed", target: "n1", by: "root", atMs: 0, requestId } as const;
+  const command = { kind: "fenceConfirmed", target, by: "root", atMs: 0, requestId } as const;
   site
     .node(on)
     .request(requestId, command, ({ error }) => void (answer = error?.message ?? "done"));
@@ -67,32 +74,6 @@ describe.each([3, 2])("%i nodes", (nodes) => {
     site.node("n1").reboot();
     expectRecovery(site);
     expect(site.offs).toEqual([]);
-  });
-
-  test("a device that switches the previous machine frees its resources", () => {
-    const site = started({ nodes });
-    site.world.power.miswired.add("n1");
-    moveToOtherMachines([site.node("n1")]);
-    site.need("the fencing", () => site.offs.length > 0);
-    expect(site.on("db")).toEqual([]);
-    expectRecovery(site);
-    const { fences } = site.dc!.engine!.replica;
-    expect(fences).toMatchObject([{ action: "off", outcome: "succeeded" }]);
-    expect(fences[0]!.contradicted).toBeUndefined();
-  });
-
-  test("a device that switches the new machine frees nothing, and is not used again", () => {
-    const site = started({ nodes });
-    moveToOtherMachines([site.node("n1")]);
-    site.run(200_000);
-    expect([site.offs, site.on("db"), site.node("n1").powered]).toEqual([["n1"], [], false]);
-    expect(advice(site.node("n2"))).toContain(ADVICE);
-
-    site.node("n1").powerOn();
-    site.run(200_000);
-    expect([site.offs, site.on("db")]).toEqual([["n1"], []]);
-    expect(confirm(site, "n2")).toBe("done");
-    expectRecovery(site);
   });
 
   test.each(["n1", "n2"])("without a working device, a confirmation on %s suffices", (on) => {
@@ -144,6 +125,112 @@ describe.each([3, 2])("%i nodes", (nodes) => {
     expectRecovery(site);
     expect(site.offs).toEqual(["n1"]);
   });
+});
+
+test("a device that switches the previous machine frees its resources", () => {
+  const site = started();
+  site.world.power.miswired.add("n1");
+  moveToOtherMachines([site.node("n1")]);
+  site.need("the fencing", () => site.offs.length > 0);
+  expect(site.on("db")).toEqual([]);
+  expectRecovery(site);
+  const { fences } = site.dc!.engine!.replica;
+  expect(fences).toMatchObject([{ action: "off", outcome: "succeeded" }]);
+  expect(fences[0]!.contradicted).toBeUndefined();
+});
+
+test("a device that switches the new machine frees nothing, and is not used again", () => {
+  const site = started();
+  moveToOtherMachines([site.node("n1")]);
+  site.run(200_000);
+  expect([site.offs, site.on("db"), site.node("n1").powered]).toEqual([["n1"], [], false]);
+  expect(advice(site.node("n2"))).toContain(ADVICE);
+  expect(advice(site.node("n2"))).toContain("Power the PREVIOUS machine named n1 off");
+  expect(advice(site.node("n2"))).not.toContain("Power it off");
+
+  site.node("n1").powerOn();
+  site.run(200_000);
+  expect([site.offs, site.on("db")]).toEqual([["n1"], []]);
+  expect(confirm(site, "n2")).toBe("done");
+  expectRecovery(site);
+});
+
+test("a DC that has never heard the new machine does not fence by name", () => {
+  const site = started();
+  stop(site, "n3");
+  moveToOtherMachines([site.node("n1")]);
+  site.run(60_000);
+  site.node("n1").powerOff();
+  site.node("n3").powerOn();
+  site.run(60_000);
+  site.lead(site.node("n3"));
+  site.run(100_000);
+  expect([site.offs, site.on("db")]).toEqual([[], []]);
+  expect(advice(site.node("n3"))).toContain(ADVICE);
+  expect(confirm(site, "n3")).toBe("done");
+  site.need("db", () => site.on("db").length === 1);
+});
+
+test("an attempt whose result is lost with the DC is not repeated", () => {
+  const site = started();
+  moveToOtherMachines([site.node("n1")]);
+  site.need("the power-off", () => !site.node("n1").powered);
+  site.node("n2").reboot();
+  site.run(60_000);
+  site.node("n1").powerOn();
+  site.run(100_000);
+  expect([site.offs, site.on("db")]).toEqual([["n1"], []]);
+});
+
+test.each([3, 2])("%i nodes: a new machine whose vote is needed is not switched off", (nodes) => {
+  const site = started({ nodes });
+  if (nodes === 3) stop(site, "n3");
+  moveToOtherMachines([site.node("n1")]);
+  site.run(100_000);
+  expect([site.offs, site.on("db")]).toEqual([[], []]);
+  expect(advice(site.node("n2"))).toContain(ADVICE);
+  expect(confirm(site, "n2")).toBe("done");
+  expectRecovery(site);
+});
+
+test("the watchdog frees nothing while the quorum needs the new machine's vote", () => {
+  const properties = { "pause-tolerance": "60s", "stonith-watchdog-timeout": "-1" };
+  const site = started({ nodes: 2, properties, world: { watchdogs: true } });
+  site.world.power.fail("bmc-n1", "login");
+  moveToOtherMachines([site.node("n1")]);
+  site.run(120_000);
+  expect(site.on("db")).toEqual([]);
+  expect(confirm(site, "n2")).toBe("done");
+  expectRecovery(site);
+});
+
+test("two new machines of three are not switched off", () => {
+  const site = started({
+    resources: primitive("db") + primitive("web"),
+    constraints: prefer("db", "n1", 50) + prefer("web", "n3", 50),
+  });
+  for (const node of site.nodes) node.powerOff();
+  moveToOtherMachines([site.node("n1"), site.node("n3")]);
+  site.node("n2").powerOn();
+  site.run(150_000);
+  expect([site.offs, site.on("db"), site.on("web")]).toEqual([[], [], []]);
+  expect([confirm(site, "n2"), confirm(site, "n2", "n3")]).toEqual(["done", "done"]);
+  expectRecovery(site);
+});
+
+test("one of two nodes does not become the sole voter through a new machine", () => {
+  const site = started({ nodes: 2 });
+  const n2 = site.node("n2");
+  site.world.power.fail("bmc-n1", "login");
+  moveToOtherMachines([site.node("n1")]);
+  site.run(60_000);
+  expect(n2.engine!.electorate.voters).toEqual(["n1", "n2"]);
+
+  site.node("n1").powerOff();
+  site.run(60_000);
+  expect([n2.engine!.electorate.voters, site.on("db")]).toEqual([["n1", "n2"], []]);
+  expect(confirm(site, "n2")).toBe("done");
+  site.need("db", () => site.on("db").length === 1);
 });
 
 test("a node that is restored after the rest of the cluster is admitted", () => {

@@ -535,7 +535,9 @@ const command: Arbitrary<Command> = fc.oneof(
     dc: name,
     members: few(record({ node: name, bootId: name }).chain(maybeWithMachine)),
     gone: few(gone),
-  }).chain((view) => fc.constantFrom(view, { ...view, isRestored: true })),
+  }).chain((view) =>
+    fc.constantFrom(view, { ...view, isRestored: true }, { ...view, onOtherMachines: [view.dc] }),
+  ),
   record({
     kind: fc.constant("joined"),
     ...at,
@@ -580,7 +582,7 @@ const command: Arbitrary<Command> = fc.oneof(
     outcome: fc.constantFrom("succeeded", "failed", "unknown"),
     device: maybe,
     detail: line,
-  }).chain((ended) => fc.constantFrom(ended, { ...ended, hasHitOtherMachine: true })),
+  }),
   record({
     kind: fc.constant("fenceEnded"),
     ...at,

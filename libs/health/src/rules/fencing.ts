@@ -92,12 +92,13 @@ export function targetFinding(
     return finding(isLost ? "miswired/lost" : name, { node, cause, advice });
   }
   if (isLost) {
-    const { bootId } = replica.nodes.get(node)!;
+    const { bootId, otherMachine } = replica.nodes.get(node)!;
     const last = replica.fences.findLast(
       (one) => one.target === node && one.bootId === bootId && one.outcome !== "pending",
     );
     const hasFailed = last?.outcome === "failed" || last?.outcome === "unknown";
-    return hasFailed ? finding("fencing/lost", { node }) : null;
+    if (!hasFailed) return null;
+    return finding(otherMachine === undefined ? "fencing/lost" : "fencing/replaced", { node });
   }
   if (check === null || check.failedSinceMs === null) return null;
   const age = ageText(wallMs - check.failedSinceMs);

@@ -571,7 +571,7 @@ export class Dc {
   #changeView(leading: Leading, proposal: ViewProposal, time: Time): boolean {
     if (leading.viewProposedAtMs !== null) return true;
     const { node: dc } = this.#config;
-    const { members, gone, isRestored } = proposal;
+    const { members, gone, isRestored, onOtherMachines } = proposal;
     const isOwn = leading.executors.authority !== null;
     const isNeeded = !isOwn || leading.clusterStop.needsView || leading.executors.needsView;
     if (!isNeeded && !viewDiffers(proposal, this.#replica, dc)) return false;
@@ -585,6 +585,7 @@ export class Dc {
         members,
         gone,
         ...(isRestored && { isRestored }),
+        ...(onOtherMachines && { onOtherMachines }),
       },
     });
     return true;

@@ -48,6 +48,11 @@ export function isOtherMachine(replica: State, heard: HeardBoot): boolean {
   return doubtAboutBoot(replica, heard, "known") === "other-machine";
 }
 
+/** True if the log says that another machine has had the name, and the known boot is not over. */
+export function hasLoggedOtherMachine(replica: State, node: NodeName): boolean {
+  return replica.nodes.get(node)?.otherMachine !== undefined && mayBeActive(replica, node);
+}
+
 /** Returns this node and the peers whose heartbeats arrive. */
 export function runningBoots(report: MembershipReport): readonly (MembershipReport | PeerReport)[] {
   return [report, ...report.peers.filter(({ state }) => state === "alive")];

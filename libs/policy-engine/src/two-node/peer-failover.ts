@@ -17,7 +17,7 @@ import type { LogPosition } from "@quorate/raft";
 import { type Command, hasFenceIntent } from "@quorate/replica";
 import { membersOf } from "../consensus/member-identity.ts";
 import type { TargetStatus } from "../dc/fencing/fence-operation.ts";
-import { mayFenceByName, withoutDevicesByName } from "../dc/fencing/other-machine.ts";
+import { hasOtherMachine, withoutDevicesByName } from "../dc/fencing/other-machine.ts";
 import { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import type { DecisionInBrief } from "../io/effects.ts";
 import { secondsText } from "../liveness/format-seconds.ts";
@@ -97,8 +97,6 @@ export class PeerFailover {
   #failure: { readonly count: number; readonly detail: string } | null = null;
   /** Why no fence device answers, once that alone keeps this node from fencing. */
   #outage: string | null = null;
-  /** The peer's boot whose fencing has hit another machine. The log cannot record that. */
-  #missedBootId: BootId | null = null;
 
   constructor(context: TwoNodeContext, distrusted: DistrustedDevices) {
     this.#context = context;
@@ -305,7 +303,6 @@ export class PeerFailover {
     fencing.tick(this.#statusOf(phase, time), time);
     const { started, ended } = fencing;
     if (ended === null) return this.#endSbdWaitIfRebooted(phase, time);
-    if (ended.hasHitOtherMachine === true) this.#missedBootId = started.bootId;
     if (ended.outcome !== "succeeded") {
       if (this.#statusOf(phase, time) === "sameBoot") {
         const last = { ...started, startedAtMs: started.atMs, detail: ended.detail };
@@ -431,9 +428,8 @@ export class PeerFailover {
     const isSameEnd =
       known?.position.index === position.index && known.position.term === position.term;
     const boot = { node: peer, bootId: state.nodes.get(peer)?.bootId ?? "" };
-    const isByName =
-      boot.bootId !== this.#missedBootId &&
-      mayFenceByName({ replica: state, heartbeats: this.#heartbeats }, peer);
+    // Without a quorum, the log could not record that a device may have switched the other machine
+    const isByName = !hasOtherMachine({ replica: state, heartbeats: this.#heartbeats }, peer);
     const isCurrent = isSameEnd && known.fromIndex === fromIndex && known.applied === applied;
     if (isCurrent && known.isByName === isByName) return known;
     const { races, allowances } = this.#races.against(peer);

@@ -11,6 +11,7 @@ import {
   hasFenceIntent,
 } from "@quorate/replica";
 import { isAskedToLeave } from "../node-state/leave-request.ts";
+import { doubtAboutBoot, hasLoggedOtherMachine } from "../node-state/new-boot.ts";
 import type { TwoNodeContext } from "./context.ts";
 import { awaitsSbdNotice } from "./peer-fencing.ts";
 
@@ -44,6 +45,7 @@ export class PeerVote {
     const isOut =
       OUT_OF_VIEW.has(replica.nodes.get(peer)?.condition) && replica.view.members.length > 0;
     if (!isOut || voters.length !== 2 || !consensus.isUpToDate(peer)) return marks;
+    if (this.#isInDoubt(peer, time)) return marks;
     const requestId = `demote-${peer}-${replica.applied}`;
     const demote = { kind: "members", change: "demote", node: peer, by: "the cluster" } as const;
     return [...marks, { ...demote, atMs: time.wallMs, requestId }];
@@ -65,6 +67,14 @@ export class PeerVote {
     const isReady =
       report !== null && (hasCaughtUpMark(replica, report) || hasFenceIntent(replica, report));
     return isReady && !isAskedToLeave(replica.cib, learner);
+  }
+
+  /** The known boot would miss a demotion that another machine commits, and could take over. */
+  #isInDoubt(peer: NodeName, { nowMs }: Time): boolean {
+    const { replica, observations, stores } = this.#context;
+    if (hasLoggedOtherMachine(replica, peer)) return true;
+    const heard = observations.report?.peers.find(({ node }) => node === peer);
+    return heard !== undefined && doubtAboutBoot(replica, heard, stores.of(peer, nowMs)) !== null;
   }
 
   #markIfDue(node: NodeName, { nowMs, wallMs: atMs }: Time): Command | null {

@@ -56,6 +56,7 @@ export function applyFenceStarted(
     replica.nodes.set(target, {
       ...record,
       condition: "fencing",
+      ...(record.otherMachine !== undefined && { otherMachine: "at-risk" }),
       ...(record.reason === "" && reasonFields(replica, reason, "fencing")),
       sinceMs: atMs,
     });
@@ -103,19 +104,18 @@ export function applyFenceEnded(
   const elapsedMs = String(atMs - record.startedAtMs);
   const data = { fenceId, action, gateway, reason, device: device ?? "", detail, elapsedMs };
   if (outcome !== "succeeded") {
-    const node = replica.nodes.get(record.target);
-    if (command.hasHitOtherMachine === true && node?.bootId === record.bootId)
-      replica.nodes.set(record.target, { ...node, hasHitOtherMachine: true });
     // The attempt was cancelled, or has become needless, so nobody has to act
     const isNeedless = isAlreadyFenced(replica, record);
     if (isNeedless && replica.featureLevel >= DEVICE_DESCRIPTION_LEVEL)
       return { events: [], error: null };
     if (hasRebooted(replica, record) && replica.featureLevel >= ENDED_BOOT_LEVEL)
       return { events: [], error: null };
+    const isReplaced = replica.nodes.get(record.target)?.otherMachine !== undefined;
+    const machine = isReplaced ? `the PREVIOUS machine named ${record.target}` : "it";
     const advice = isNeedless
       ? "It already counts as fenced."
       : "Its resources stay DOWN until it is known to be off. " +
-        `Power it off, then run \`quorate fence confirm ${record.target}\`.`;
+        `Power ${machine} off, then run \`quorate fence confirm ${record.target}\`.`;
     const message =
       `Fencing of ${record.target} ${outcome === "failed" ? "failed" : "has an unknown result"}: ${detail}. ` +
       advice;

@@ -30,7 +30,7 @@ import { countFailure } from "./apply-results.ts";
 import { takeUnreportedFailures } from "./unreported-failures.ts";
 import { markLocally } from "../state/local-marks.ts";
 import { noteLostCopies } from "../state/lost-copies.ts";
-import { forgetMachines, recordMachine } from "../state/node-machines.ts";
+import { forgetMachines, recordMachine, recordOtherMachines } from "../state/node-machines.ts";
 import { reasonFields } from "../state/node-reason.ts";
 import type { Command, LostNode } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
@@ -87,6 +87,7 @@ export function applyView(
     events.push(...admitNode(replica, member, command.atMs));
     recordMachine(replica.nodes, member);
   }
+  recordOtherMachines(replica.nodes, command);
   const members = command.members.map(({ node, bootId }) => ({ node, bootId }));
   replica.view = { id: index, dc: command.dc, members, atMs: command.atMs };
   replica.cib = withDc(replica.cib, command.dc);

@@ -98,6 +98,8 @@ export type Command =
       readonly gone: readonly LostNode[];
       /** The cluster was restored onto other machines, so the recorded ones are forgotten. */
       readonly isRestored?: true;
+      /** Nodes under whose names another machine was heard. Needs `MACHINE_IDENTITY_LEVEL`. */
+      readonly onOtherMachines?: readonly NodeName[];
     }
   /**
    * An executor has accepted the DC. The operation history that the executor reported replaces the
@@ -168,8 +170,6 @@ export type Command =
       readonly isIsolated?: true;
       /** Present if the fencing was timed. From feature level 6 on. */
       readonly offTime?: OffTime;
-      /** The devices switched off another machine with the target's name. From level 10 on. */
-      readonly hasHitOtherMachine?: true;
     }
   /** Advances or records a drill: see drill-state.ts. */
   | {

@@ -53,8 +53,11 @@ export interface NodeRecord {
   readonly bootId: BootId | null;
   /** The machine of `bootId`, if known (node-machines.ts). */
   readonly machine?: MachineIdentity;
-  /** Set once a fencing of this boot has switched off another machine with the node's name. */
-  readonly hasHitOtherMachine?: true;
+  /**
+   * `heard`: another machine has used the node's name while this boot may have run resources.
+   * `at-risk`: a fencing has begun since then, and may have switched that machine.
+   */
+  readonly otherMachine?: "heard" | "at-risk";
   /**
    * The id of the executor process that most recently accepted a DC during the node's current boot,
    * or null if none has.

@@ -63,7 +63,6 @@ export function fenceEndedToProto(command: FenceEnded): FenceEndedProto {
     detail: command.detail,
     isolated: command.isIsolated === true,
     offTime: command.offTime ?? null,
-    hasHitOtherMachine: command.hasHitOtherMachine === true,
   };
 }
 
@@ -77,7 +76,6 @@ export function fenceEndedFromProto(proto: FenceEndedProto, atMs: WallMs): Fence
     detail: proto.detail,
     ...(proto.isolated ? { isIsolated: true } : {}),
     ...(proto.offTime === undefined || proto.offTime === null ? {} : { offTime: proto.offTime }),
-    ...(proto.hasHitOtherMachine && { hasHitOtherMachine: true }),
   };
 }
 

@@ -40,6 +40,7 @@ export function viewToProto(command: View): ViewProto {
       machine: machineToProto(machine),
     })),
     isRestored: command.isRestored === true,
+    onOtherMachines: command.onOtherMachines ?? [],
     gone: command.gone.map(({ node, reason, how, silentMs = 0, kernelLog = null }) => ({
       node: text(node, inLost("node")),
       reason,
@@ -61,6 +62,7 @@ export function viewFromProto(proto: ViewProto, atMs: WallMs): View {
       ...machineFieldFromProto(machine),
     })),
     ...(proto.isRestored && { isRestored: true }),
+    ...(proto.onOtherMachines.length > 0 && { onOtherMachines: proto.onOtherMachines }),
     gone: proto.gone.map(({ node, reason, how, silentMs, kernelLog = null }) => ({
       node: text(node, inLost("node")),
       reason,

@@ -24,7 +24,12 @@ import { cancelRequest, withdrawalRequest } from "./cancel-request.ts";
 import { type DcFencingContext, FenceOperation, type TargetStatus } from "./fence-operation.ts";
 import { GatewaySelection } from "./gateway-selection.ts";
 import { lacksUnfencing } from "./implied-unfencing.ts";
-import { actionFor, mayFenceByName, withoutDevicesByName } from "./other-machine.ts";
+import {
+  actionFor,
+  needsVoteOfOtherMachine,
+  whyNotByName,
+  withoutDevicesByName,
+} from "./other-machine.ts";
 import { ReadingWait, isUnread } from "./reading-wait.ts";
 import { RetryBackoff } from "./retry-backoff.ts";
 import { sbdGap, withoutUnwatchedSbd } from "./sbd-fencing.ts";
@@ -295,11 +300,14 @@ export class DcFencing {
     );
     const known = inTrustedOrder(replica, waiting.target, fencePlan({ ...query, devices }));
     const watched = withoutUnwatchedSbd(known, replica, waiting);
-    const isByName = mayFenceByName(context, waiting.target);
-    const usable = isByName ? watched : withoutDevicesByName(watched);
-    const plan = withWatchdog(usable, replica, { ...waiting, distrusted: disproved });
+    const refusal = whyNotByName(context, waiting.target);
+    const usable = refusal === null ? watched : withoutDevicesByName(watched);
+    const plan = needsVoteOfOtherMachine(context, waiting.target)
+      ? usable
+      : withWatchdog(usable, replica, { ...waiting, distrusted: disproved });
     const candidates = [...new Set(plan.flat(2))];
-    if (candidates.length === 0 && !isByName) return otherMachineText(waiting.target);
+    if (candidates.length === 0 && refusal !== null)
+      return `${refusal}. ${otherMachineText(waiting.target)}`;
     if (candidates.length === 0)
       return disproved.size === 0
         ? (sbdGap(known, replica, waiting) ?? noDeviceText(replica, waiting, query))

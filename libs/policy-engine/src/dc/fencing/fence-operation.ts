@@ -397,9 +397,7 @@ export class FenceOperation {
     if (survival === null) return [];
     this.#details.push(survivalText(survival, this.intent.target));
     if (survival === "survived") return [this.#succeed(committed, time)];
-    const ended = this.#ended("unknown", this.#devices.join(",") || null, time);
-    const command = survival === "hit" ? { ...ended, hasHitOtherMachine: true as const } : ended;
-    return [{ kind: "propose", command }];
+    return [this.#end("unknown", this.#devices.join(",") || null, time)];
   }
 
   #succeed({ stopwatch }: Committed, time: Time): DcEffect {

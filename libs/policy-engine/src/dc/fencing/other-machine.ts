@@ -1,14 +1,14 @@
 /**
  * Fences a node whose name another machine has taken. A device that is given the name may switch
- * either machine, so its success counts only if the other machine keeps running. SBD and the
- * watchdog address a boot, and need no such check. Source: docs/adr/0022-nodes-come-and-go.md.
+ * either machine, so it is tried once, and its success counts only if the other machine keeps
+ * running. SBD and the watchdog address a boot. Source: docs/adr/0022-nodes-come-and-go.md.
  */
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import { type FenceAction, type FenceLevel, isSbd } from "@quorate/fencing-gateway";
 import type { PeerReport } from "@quorate/membership";
-import type { Replica } from "@quorate/replica";
+import { type Replica, votersOf } from "@quorate/replica";
 import { orderedAction } from "../../fence-state/manual-fencing.ts";
-import { isOtherMachine } from "../../node-state/new-boot.ts";
+import { hasLoggedOtherMachine, isOtherMachine } from "../../node-state/new-boot.ts";
 import type { LastHeartbeats } from "./watchdog-countdown.ts";
 
 /** A machine has survived a device's `off` if it sends a heartbeat this long afterwards. */
@@ -30,10 +30,40 @@ function otherMachineOf(
   return peer !== undefined && isOtherMachine(replica, peer) ? peer : null;
 }
 
-/** False if a device's "off" for the target's name could not be told from the other machine's. */
-export function mayFenceByName(query: OtherMachineQuery, target: NodeName): boolean {
-  if (query.replica.nodes.get(target)?.hasHitOtherMachine === true) return false;
-  return (otherMachineOf(query, target)?.state ?? "alive") === "alive";
+/** True if this node or the log knows of another machine with the target's name. */
+export function hasOtherMachine(query: OtherMachineQuery, target: NodeName): boolean {
+  return otherMachineOf(query, target) !== null || hasLoggedOtherMachine(query.replica, target);
+}
+
+/** The query of the DC, which is `node`. */
+type DcQuery = OtherMachineQuery & { readonly node: NodeName };
+
+/** Returns why the DC must not give the target's name to a device, or null if it may. */
+export function whyNotByName(query: DcQuery, target: NodeName): string | null {
+  if (!hasOtherMachine(query, target)) return null;
+  const logged = query.replica.nodes.get(target)?.otherMachine;
+  if (logged === undefined) return "the new machine is not recorded yet";
+  if (logged === "at-risk") return "an earlier attempt may have switched the new machine";
+  if (otherMachineOf(query, target)?.state !== "alive")
+    return "the new machine is silent, so an `off` could be that of either machine";
+  return needsVoteOfOtherMachine(query, target)
+    ? "a device may switch off the new machine, whose vote the quorum needs"
+    : null;
+}
+
+/**
+ * True if the target has another machine, and the voters that will stay are no majority. The
+ * previous machine may then have a quorum of its own, which keeps its watchdog from resetting it.
+ */
+export function needsVoteOfOtherMachine(query: DcQuery, target: NodeName): boolean {
+  if (!hasOtherMachine(query, target)) return false;
+  const { roster, nodes } = query.replica;
+  const voters = roster === null ? [...nodes.keys()] : votersOf(roster.members);
+  const stays = (node: NodeName): boolean =>
+    query.heartbeats?.lastReportOf(node)?.state === "alive" &&
+    !["lost", "fencing"].includes(nodes.get(node)?.condition ?? "") &&
+    !hasOtherMachine(query, node);
+  return 2 * voters.filter((node) => node === query.node || stays(node)).length <= voters.length;
 }
 
 /** Of two machines with one name, the one that is switched off must stay off. */
@@ -71,7 +101,7 @@ export class OtherMachineCheck {
   }
 
   get isNeeded(): boolean {
-    return this.#bootId !== null || otherMachineOf(this.#query, this.#target) !== null;
+    return this.#bootId !== null || hasOtherMachine(this.#query, this.#target);
   }
 
   /** Call in every step after the devices have succeeded. Returns null while it is too early. */

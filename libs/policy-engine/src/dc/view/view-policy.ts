@@ -21,6 +21,7 @@ import {
   type BootDoubt,
   type HeardStore,
   doubtAboutBoot,
+  isOtherMachine,
   runningBoots,
 } from "../../node-state/new-boot.ts";
 import { describeLoss } from "./loss-reason.ts";
@@ -52,6 +53,8 @@ export interface ViewProposal {
   readonly members: readonly ProposedMember[];
   readonly gone: readonly LostNode[];
   readonly isRestored?: true;
+  /** Nodes outside the view whose other machines the log does not have yet. Never empty. */
+  readonly onOtherMachines?: readonly NodeName[];
   /** Configured nodes not seen since the cold start. Nothing is scheduled until there are none. */
   readonly awaited: readonly NodeName[];
   /** Former members that are readmitted as soon as their executors answer. */
@@ -93,7 +96,13 @@ function judgeNodes(input: ViewInput): ViewProposal {
       peers.get(member.node) ?? (member.node === report.node ? report : {});
     return bootId === member.bootId && machine !== undefined ? { ...member, machine } : member;
   };
-  return { members: members.map(withMachine), gone, awaited, candidates };
+  const onOtherMachines = report.peers
+    .filter((peer) => isOtherMachine(replica, peer))
+    .map(({ node }) => node)
+    .filter((node) => replica.nodes.get(node)?.otherMachine === undefined)
+    .filter((node) => !members.some((member) => member.node === node));
+  const heard = onOtherMachines.length > 0 && { onOtherMachines };
+  return { members: members.map(withMachine), gone, awaited, candidates, ...heard };
 }
 
 /** Whether the proposal differs from the committed view. */
@@ -102,6 +111,7 @@ export function viewDiffers(proposal: ViewProposal, replica: Replica, dc: NodeNa
   return (
     replica.view.dc !== dc ||
     proposal.gone.length > 0 ||
+    proposal.onOtherMachines !== undefined ||
     proposal.members.some((member) => hasUnrecordedMachine(replica, member)) ||
     now.length !== proposal.members.length ||
     proposal.members.some(
