@@ -66,10 +66,17 @@ export function configuredPlug(device: FenceDevice, node: NodeName): string | nu
   return readDeviceOptions(device).hostArgument.fixedPlug ?? nameAt(device, node);
 }
 
-/** Identifies the outlet or BMC that the device switches for the node, by address and plug. */
+/**
+ * Identifies the outlet or BMC that the device switches for the node, by address, switch and plug.
+ * Identities are stored, and those on the default switch do not name it.
+ */
 export function plugIdentity(device: FenceDevice, node: NodeName): string {
   const plug = configuredPlug(device, node);
-  return plug === null ? boxOf(device) : `${addressOf(device, plug)} ${plug}`;
+  if (plug === null) return boxOf(device);
+  const unit = device.parameters["switch"] || "1";
+  const onUnit = (outlet: string): string =>
+    unit === "1" || /^\s*\d+:\d+\s*$/.test(outlet) ? outlet : `${unit}:${outlet.trim()}`;
+  return `${addressOf(device, plug)} ${plug.split(",").map(onUnit).join(",")}`;
 }
 
 function feedsOf(

@@ -26,6 +26,12 @@ test.each([
   ["the agent", BMC, { type: "redfish" }, false],
   ["another node's plug", PDU, { pcmk_host_map: "n1:1;n2:3" }, false],
   ["the node's plug", PDU, { pcmk_host_map: "n1:2;n2:1" }, true],
+  ["the switch", PDU, { switch: "2" }, true],
+  ["one switch for another", { ...PDU, switch: "2" }, { switch: "3" }, true],
+  ["the switch of a name", { ...PDU, pcmk_host_map: "n1:db" }, { switch: "2" }, true],
+  ["the switch to its default", PDU, { switch: "1" }, false],
+  ["an overridden switch", { ...PDU, pcmk_host_map: "n1=2:1" }, { switch: "3" }, false],
+  ["the spelling", { ...PDU, switch: "2" }, { switch: "", pcmk_host_map: "n1=2:1" }, false],
   ["the address", BMC, { ip: "192.0.2.2" }, true],
 ])("only a new plug or address ends a quarantine: a change of %s", (_, device, change, ends) => {
   const [drilled] = allFenceDevices(replicaWith(device).cib.root);
@@ -34,4 +40,9 @@ test.each([
   const entry = { node: "n1", device: "d", plug: plugIdentity(drilled!, "n1"), cause: "a swap" };
   const replica = { ...changed, drills: { ...changed.drills, quarantine: [entry] } };
   expect(fencePlan(planQuery(replica, "n1"))).toHaveLength(ends ? 1 : 0);
+});
+
+test("a plug without a switch keeps the identity that 0.8.0 stored", () => {
+  const [device] = allFenceDevices(replicaWith({ ...PDU, pcmk_host_map: "n1:1,5" }).cib.root);
+  expect(plugIdentity(device!, "n1")).toBe("192.0.2.1   1,5");
 });
