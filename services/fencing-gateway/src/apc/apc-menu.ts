@@ -30,8 +30,11 @@ const OUTLET_MENU_PATH = [
 /** The device manager of this model has an option for each unit, with the unit's number. */
 const CHAINED_UNIT = /MasterSwitch plus/i;
 const OPTION = /^(\d+)-\s+(.+)$/;
-/** `2- node2 ON`. The state must be in capitals, because `1- Immediate On` is a command. */
-const ROW = /^(\d+)-\s+(.*\S)\s+(ON|OFF)\*?$/;
+/**
+ * `2- node2 ON`. The name may be blank. The state must be in capitals, because `1- Immediate On` is
+ * a command.
+ */
+const ROW = /^(\d+)-\s+(.*\S|)\s+(ON|OFF)\*?$/;
 
 export function isMenu(screen: string): boolean {
   return lastLine(screen) === ">" || isPaused(screen) || optionOf(screen, /^Logout/i) !== null;

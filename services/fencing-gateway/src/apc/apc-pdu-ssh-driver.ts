@@ -49,7 +49,8 @@ async function perform(dialogue: ApcMenu | ApcCommandLine, run: DeviceRun): Prom
   }
   if (!["on", "off", "status", "list"].includes(actionName)) return unsupportedAction(actionName);
   const list = await dialogue.outlets();
-  const outlets = (outletsOf(run) ?? []).map((outlet) => byNumberOrName(outlet, list));
+  const plugs = run.plug?.split(",") ?? [];
+  const outlets = (outletsOf(run) ?? []).map((one, at) => byNumberOrName(one, plugs[at]!, list));
   if (actionName === "list") return listResult(list);
   if (actionName === "status" && run.checksPermission !== true) return statusResult(list, outlets);
   const rows = list.ok ? findRows(list.value, outlets) : list;
@@ -59,9 +60,9 @@ async function perform(dialogue: ApcMenu | ApcCommandLine, run: DeviceRun): Prom
   return commandResult(numbers, (number) => dialogue.command(number, actionName === "on"));
 }
 
-/** A number that no outlet has may be the name of one. */
-function byNumberOrName(outlet: Outlet, list: OutletList): Outlet {
+/** If no outlet has the number, the plug as it is written may be the name of one. */
+function byNumberOrName(outlet: Outlet, plug: string, list: OutletList): Outlet {
   if (outlet.kind === "name" || !list.ok) return outlet;
   const isListed = list.value.some(({ number }) => number === outlet.outlet);
-  return isListed ? outlet : { kind: "name", name: String(outlet.outlet) };
+  return isListed ? outlet : { kind: "name", name: plug.trim() };
 }

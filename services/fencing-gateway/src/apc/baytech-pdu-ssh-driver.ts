@@ -17,7 +17,10 @@ const OUTLET_CONTROL = /(\d+)\)\.+Outlet Control/i;
 const PROMPT = /^RPC[^>]*>$/i;
 const QUESTION = /Y\/N/i;
 /** After this time without output, the strip has finished or is waiting for an empty line. */
-const SILENCE_MS = 300;
+const SILENCE_MS_MIN = 300;
+/** A strip that was slow to answer gets more time, up to this limit. */
+const SILENCE_MS_MAX = 2_000;
+const SILENCE_PER_ANSWER_TIME = 1.5;
 
 export async function driveBaytech(terminal: Terminal, run: DeviceRun): Promise<DeviceResult> {
   const { actionName } = run;
@@ -61,6 +64,7 @@ function isAtMenu(screen: string): boolean {
 class Strip {
   readonly #terminal: Terminal;
   readonly #run: DeviceRun;
+  #silenceMs = SILENCE_MS_MIN;
 
   constructor(terminal: Terminal, run: DeviceRun) {
     this.#terminal = terminal;
@@ -105,7 +109,8 @@ class Strip {
       hasRepeated = true;
       terminal.send(ENTER);
       silence.restart();
-    }, SILENCE_MS);
+    }, this.#silenceMs);
+    const sentMs = performance.now();
     terminal.send(`${line}${ENTER}`);
     const screen = await terminal
       .read((output) => {
@@ -113,8 +118,11 @@ class Strip {
         return this.isAtPrompt(output) || isAtMenu(output);
       })
       .finally(() => silence.cancel());
+    if (!hasRepeated) return screen;
     // A slow strip answers each of those lines. Such a prompt must not pass for the next reply.
-    if (hasRepeated) await this.#awaitSilence();
+    const answerMs = performance.now() - sentMs;
+    this.#silenceMs = Math.min(Math.ceil(answerMs * SILENCE_PER_ANSWER_TIME), SILENCE_MS_MAX);
+    await this.#awaitSilence();
     return screen;
   }
 
@@ -123,7 +131,7 @@ class Strip {
     let before: string;
     do {
       before = await output();
-      await sleep(SILENCE_MS);
+      await sleep(this.#silenceMs);
     } while ((await output()) !== before);
   }
 }

@@ -5,6 +5,7 @@ import { statusResult } from "./outlet-rows.ts";
 test.each([
   { name: "its own cell", screen: " 1)...a : On    2)...b : Off", want: "on" },
   { name: "a locked outlet", screen: " 1)...a : Off Locked    2)...b : On", want: "off" },
+  { name: "a locked neighbour", screen: "1  a  1  Off\r\n2  b  2  On  Locked", want: "off" },
   { name: "an unknown state", screen: " 1)...a : Reboot    2)...b : Off", want: "unknown" },
   { name: "a lost state", screen: " 1)...a      2)...b : Off", want: "unknown" },
   { name: "a neighbour's garbled number", screen: " 1)...a : On   2?...b : Off", want: "unknown" },

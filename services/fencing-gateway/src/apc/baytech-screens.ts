@@ -11,7 +11,7 @@ const CELL_START = /\s+(?=\d+\)\.)/;
 const CELL = /^(\d+)\)\.+(.*)$/;
 const CELL_STATE = /:\s+(On|Off)(?=\s|$)/i;
 /** A row of the RPC-3: the number that commands take, the name, the socket and the state. */
-const TABLE_ROW = /^(\d+)\s+(?:(.*\S)\s+)?\d+\s+(On|Off)$/i;
+const TABLE_ROW = /^(\d+)\s+(?:(.*\S)\s+)?\d+\s+(On|Off)(?:\s+Locked)?$/i;
 const ERROR = /\b(?:error|invalid|locked|denied|not (?:allowed|authorized))\b/i;
 
 export function readBaytechOutlets(screen: string): OutletList {

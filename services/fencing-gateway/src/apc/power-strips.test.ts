@@ -69,6 +69,7 @@ test.each<Strip & { name: string }>([
     parameters: { cmd_prompt: "A7#" },
   },
   { name: "an APC account that may only switch", kind: "apc", account: "outlet" },
+  { name: "an APC menu with unnamed outlets", kind: "apc", names: ["", "", "", "3"] },
   { name: "a second MasterSwitch Plus", kind: "apc", unit: 2, parameters: { switch: "2" } },
   { name: "a second APC in a chain", kind: "apc-cli", unit: 2, parameters: { switch: "2" } },
   { name: "a prompt with the user's name", kind: "apc-cli", prompt: "admin@apc>" },
@@ -104,6 +105,21 @@ test("a refused command is reported, and the other supply is still switched", as
     detail: 'outlet 1: the device answered "The outlet is locked"',
   });
   expect(off()).toEqual(["4"]);
+});
+
+test("a Baytech strip that is slow to answer each line is switched and read", async () => {
+  const { run, off } = await setUp({ kind: "baytech", lineMs: 550 });
+  expect(await run("off", "3")).toMatchObject({ kind: "done" });
+  expect(off()).toEqual(["3"]);
+  expect(await run("status", "3")).toMatchObject({ powered: false });
+});
+
+test("switch:outlet never selects an outlet by a name that is a number", async () => {
+  const { run, off } = await setUp({ kind: "apc-cli", names: ["a", "7"] });
+  expect(await run("off", "1:7")).toMatchObject({ kind: "failed" });
+  expect(off()).toEqual([]);
+  expect(await run("off", "7")).toMatchObject({ kind: "done" });
+  expect(off()).toEqual(["2"]);
 });
 
 describe.each(["apc", "apc-cli", "baytech"] as const)("%s", (kind) => {
