@@ -65,3 +65,21 @@ test("a settled cluster reads no plug", () => {
   stage.run(AFTER_LAG_MS);
   expect([requests, stage.dc.engine!.replica.plugs.get("n3")!.length]).toEqual([0, 3]);
 });
+
+test("after a power-on by hand, a stale status does not confirm an off that is ignored", () => {
+  const stage = new PlugStage([]);
+  const { power } = stage.world;
+  const victim = stage.node("n1");
+  victim.powerOff();
+  stage.await("g0 has not moved", 10_000, () => stage.hasMoved);
+  stage.run(40_000);
+  power.fail("pdu", "stale", 40_000);
+  victim.powerOn();
+  const condition = (): string | undefined =>
+    stage.node("n2").engine!.replica.nodes.get("n1")?.condition;
+  stage.await("n1 is not back", 10_000, () => condition() === "member");
+  power.spoil("pdu", "n1", { isUnused: false, isLocked: true });
+  stage.hang();
+  stage.run(30_000);
+  expect(condition()).toBe("fencing");
+});

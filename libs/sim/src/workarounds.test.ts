@@ -1,13 +1,9 @@
 /** Tries the workarounds of docs/known-issues.md that need no outside program. */
-import { Prng } from "@quorate/core";
 import { configurationOf, serializeXml } from "@quorate/cib";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { clone, pairs, primitive } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 import { BmcStage } from "./directed/slow-bmc-scenarios.ts";
-import { replace } from "./faults/patch-methods.ts";
-import { devicePlan } from "./world/fence-device-wiring.ts";
-import { Outlets } from "./world/outlets.ts";
 
 test.each([
   { endsMaintenance: false, left: 1 },
@@ -36,35 +32,6 @@ test.each([
   site.send({ kind: "cib", operation: { kind: "replace", section: "configuration", xml } });
   site.run(20_000);
   expect([site.on("web").length, site.on("web:0").length]).toEqual([1, left]);
-});
-
-describe("a node hangs after a power-on by hand, and its slow BMC ignores the off", () => {
-  const LAG_MS = 40_000;
-
-  function fenceAfter(waitMs: number): string | undefined {
-    const plan = devicePlan({ layout: "one", action: "off", initialNodes: [], prng: new Prng(1) });
-    const stage = new BmcStage("lags", 0, { plan });
-    const { victim, world } = stage;
-    stage.failOver();
-    stage.run(LAG_MS);
-    world.power.fail("pdu", "stale", LAG_MS);
-    world.power.plugIn("n1");
-    stage.run(waitMs);
-    victim.powerOn();
-    stage.awaitReturn(10_000);
-    onTestFinished(replace(Outlets, "set", () => () => {}));
-    victim.pause({ lastsMs: 200_000, stopsClock: false, buffered: 0, readsFirst: true });
-    stage.run(30_000);
-    return stage.condition;
-  }
-
-  test("the stale status confirms the fencing", () => {
-    expect(() => fenceAfter(0)).toThrow(/it still runs/);
-  });
-
-  test("it does not if Quorate was started after the BMC showed on", () => {
-    expect(fenceAfter(LAG_MS)).toBe("fencing");
-  });
 });
 
 test("a lower pcmk_off_timeout shortens the wait for the second level", () => {
