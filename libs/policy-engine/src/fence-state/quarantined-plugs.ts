@@ -61,6 +61,8 @@ function entryFor(
 ): QuarantinedPlug | undefined {
   const entries = drills.quarantine.filter((entry) => entry.node === node);
   if (entries.length === 0 || !hasPowerPlug(device) || !mayFence(device, node)) return undefined;
-  const plug = plugIdentity(device, node);
-  return entries.find((entry) => entry.plug === plug);
+  // An entry that 0.8.0 stored names no switch, so one without a switch holds for all of them
+  const onAnySwitch = { ...device, parameters: { ...device.parameters, switch: "" } };
+  const plugs = [device, onAnySwitch].map((one) => plugIdentity(one, node));
+  return entries.find((entry) => plugs.includes(entry.plug));
 }

@@ -1,6 +1,11 @@
 /** Tells whether a fencing can be expected to work, before the DC chooses to depend on one. */
 import type { NodeName } from "@quorate/core";
-import { changedHostKey, fencePlan, switchingLevels } from "@quorate/fencing-gateway";
+import {
+  type FenceLevel,
+  changedHostKey,
+  fencePlan,
+  switchingLevels,
+} from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
 import { lastDeviceCheck } from "../../device-checks/check-schedule.ts";
 import { clusterHostKeys } from "../../fence-state/changed-host-keys.ts";
@@ -19,9 +24,9 @@ export function canFence(
   const planned = switchingLevels(fencePlan(planQuery(replica, target, gateways)));
   // A changed host key fails the checks, but no fencing
   const keys = clusterHostKeys(replica);
-  const levels = hasFailed
-    ? planned.filter((level) => level.flat().some((one) => changedHostKey(keys, one) !== null))
-    : planned;
+  const isExcused = (level: FenceLevel): boolean =>
+    level.every((part) => part.some((device) => changedHostKey(keys, device) !== null));
+  const levels = hasFailed ? planned.filter(isExcused) : planned;
   const usable = withoutUnwatchedSbd(levels, replica, boot);
   return (
     withWatchdog(usable, replica, { ...boot, action: "off", distrusted: new Set() }).length > 0
