@@ -139,8 +139,9 @@ const CI = [
     partOf: "rolling",
   },
   {
-    ...clusters("short-upgrade", "a rolling upgrade from the last release", 120, [
+    ...clusters("short-upgrade", "a rolling upgrade from the last release", 200, [
       "upgrade-events",
+      "upgrade-store",
     ]),
     command: () => ["node", "scripts/test-upgrade.mjs", "--short"],
     partOf: "upgrade",
@@ -253,6 +254,7 @@ const SYSTEM = [
     "on-call",
     "readiness",
     "remote-commands",
+    "host-keys",
   ]),
   clusters("console", "the web console in Chromium", 520, ["console/*"]),
   clusters("debian-servers", "NATS and Alertmanager of Debian 12 and 13", 180, [
@@ -458,7 +460,7 @@ const SYSTEM = [
   },
   {
     ...clusters("upgrade", "rolling upgrades from the last release", 500, [
-      "upgrade-{events,liveness,starts}",
+      "upgrade-{events,liveness,starts,store}",
     ]),
     command: () => ["node", "scripts/test-upgrade.mjs"],
   },

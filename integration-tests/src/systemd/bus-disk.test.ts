@@ -19,7 +19,7 @@ describe.runIf(HAS_MACHINES)("the disk of the event archive", { timeout: LIMIT_M
   /** Waits until the problems of the bus and the archive are exactly these. */
   async function expectProblems(expected: readonly string[]): Promise<void> {
     const found = async (): Promise<readonly string[]> => {
-      const { problems = [] } = await cluster.status("node3");
+      const { problems } = await cluster.status("node3");
       const ofBus = problems.filter(({ kind }) => /^(bus|jetstream)/.test(kind));
       return ofBus.map(({ kind, node }) => `${kind} ${node}`).toSorted();
     };

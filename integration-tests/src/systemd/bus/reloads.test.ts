@@ -98,7 +98,7 @@ async function expectIntactBus(): Promise<void> {
 }
 
 async function warningsOn(node: string): Promise<readonly unknown[]> {
-  const { warnings, conditions = [] } = await cluster.status(node);
+  const { warnings, conditions } = await cluster.status(node);
   return [...warnings, ...conditions.filter(({ severity }) => severity !== "info")];
 }
 

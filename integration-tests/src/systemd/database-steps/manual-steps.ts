@@ -122,7 +122,7 @@ async function stopReplicas(scene: Scene): Promise<void> {
   expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/NOT READY.* would be promoted/);
   await stopOn(scene, otherReplica);
   await waitFor(scene, "a critical verdict", async () => {
-    const { conditions = [] } = await cluster.client(primary.name).status();
+    const { conditions } = await cluster.client(primary.name).status();
     return conditions.some(({ kind }) => kind === "commits-blocked");
   });
   for (const { name } of [replica, otherReplica]) await primary.must(`quorate node online ${name}`);

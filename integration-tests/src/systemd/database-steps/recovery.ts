@@ -28,7 +28,7 @@ export function replicasOf(
 async function expectNoAlarm(database: BusyDatabase, { name }: SystemdMachine): Promise<void> {
   const client = database.cluster.client(name);
   await waitFor(database, "verdicts without an alarm", async () => {
-    const { conditions = [], replicaLags = [] } = await client.status();
+    const { conditions, replicaLags = [] } = await client.status();
     const { nodes } = await client.readiness({ quick: true });
     const alarms = [
       ...conditions.filter(

@@ -37,7 +37,7 @@ describe.each([3, 2])(`%i nodes, seed ${SEED}`, { timeout: 600_000 }, (machines)
 
   /** True once the cluster has given up, and not only between two attempts. */
   async function hasGivenUp(node: string): Promise<boolean> {
-    const { problems = [], twoNodes } = await site.cluster.status(node);
+    const { problems, twoNodes } = await site.cluster.status(node);
     return (
       twoNodes?.phase === "fence-failed" || problems.some(({ severity }) => severity === "critical")
     );

@@ -78,7 +78,8 @@ test("a follower asks a leader of the previous release for the migration", () =>
   const give = cluster.give.bind(cluster);
   cluster.give = (node, ...inputs) => {
     const { packet } = inputs[0];
-    if (packet?.kind === "propose") proposals.push(...packet.data.map(codec.decode));
+    if (packet?.kind === "propose")
+      proposals.push(...packet.data.map((data) => codec.decode(data)));
     give(node, ...inputs);
   };
   cluster.start("n1");
@@ -97,7 +98,8 @@ test("a node leaves while an older leader refuses the level, and returns by itse
   const give = cluster.give.bind(cluster);
   cluster.give = (node, ...inputs) => {
     const { packet } = inputs[0];
-    const [command] = packet?.kind === "propose" ? packet.data.map(codec.decode) : [];
+    const [command] =
+      packet?.kind === "propose" ? packet.data.map((data) => codec.decode(data)) : [];
     if (command?.kind !== "featureLevel" || !isRefusing) return give(node, ...inputs);
     replicaOf(cluster, packet.from).requests.set(command.requestId, { message: "n3 is down" });
   };

@@ -75,7 +75,7 @@ function begin(given: Partial<Operation>): WatchedRun {
   let attempts = 0;
   const runner = makeRunner(() => {
     attempts += 1;
-    if (attempts === 2) setImmediate(resolve);
+    if (attempts === 2) setImmediate(() => resolve());
   });
   const request = {
     kind: "spawn",

@@ -23,7 +23,7 @@ import {
 import type { WebhookSink } from "@quorate/fixtures/webhook-sink";
 import { checkToken, loadConfig, readKeyRing } from "@quorate/runtime";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { selectReleases } from "../../../scripts/old-release.mjs";
+import { selectReleases } from "../../../../scripts/old-release.mjs";
 
 const NEW_ALARM = "the alarm after the upgrade";
 const ALARM_TYPE = "org.quorate.sample.note";

@@ -604,7 +604,7 @@ test.each([
 ])("lists the unmonitored services, if the template of web has %s", (_, inner, ids) => {
   const devices = `${PDU}<template id="base" class="ocf" provider="test" type="Dummy">${inner}
     </template><primitive id="web" template="base"/>`;
-  const { conditions = [] } = statusWith({ devices, history: [result("web", "start", 1, 0)] });
+  const { conditions } = statusWith({ devices, history: [result("web", "start", 1, 0)] });
   expect(conditions.filter(({ kind }) => kind === "unmonitored")).toMatchObject([
     { severity: "info", facts: { ids } },
   ]);

@@ -156,10 +156,10 @@ test("no storage is created if the policy-engine refuses to list the mount point
   const { space, run } = await makeServer({ directory: MOUNTED, parent: disk });
   const path = join(own, "refusing.sock");
   const answer = async (line: string) =>
-    line.startsWith("storage check") ? "ok new" : "error 69 no quorum";
+    line.startsWith("storage check") ? "ok new" : "error 69 unavailable";
   const engine = await serveLines({ path, answer, log: silentLogger });
   onTestFinished(() => engine.close());
-  expect(await run("start", { QUORATE_ATTRIBUTES: path })).toMatch(/^1 .*created: no quorum/);
+  expect(await run("start", { QUORATE_ATTRIBUTES: path })).toMatch(/^1 .*created: unavailable/);
   expect(existsSync(space)).toBe(false);
 });
 
