@@ -97,7 +97,7 @@ export { TARGET_REBOOTED } from "./gateway/attempt.ts";
 export { createFencingCore } from "./gateway/core.ts";
 export type { FencingCore, FencingInput, PersistEffect } from "./gateway/core.ts";
 export type { DeviceResult, DeviceRun } from "./gateway/device-adapter-interface.ts";
-export { wantedPower } from "./gateway/power-command.ts";
+export { deviceCommand, wantedPower } from "./gateway/power-command.ts";
 export { deviceTimes, requestTimes, timeProblems } from "./gateway/device-action-timeouts.ts";
 export type { ActionAsked } from "./gateway/device-action-timeouts.ts";
 export { GatewayLoop } from "./gateway/gateway-loop.ts";

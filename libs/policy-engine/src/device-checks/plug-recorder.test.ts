@@ -24,17 +24,21 @@ interface Setup {
   /** The plug of `c` on each device. */
   readonly plugs: Readonly<Record<string, string>>;
   readonly levels?: readonly string[];
+  /** A further parameter of every device. */
+  readonly nvpair?: readonly [name: string, value: string];
 }
 
 const TWO_SUPPLIES = { plugs: { left: "1", right: "1", bmc: "1" }, levels: ["left,right", "bmc"] };
 
-function cibOf({ plugs, levels = [] }: Setup): Replica["cib"] {
+function cibOf({ plugs, levels = [], nvpair }: Setup): Replica["cib"] {
+  const extra = (id: string): string =>
+    nvpair === undefined ? "" : `<nvpair id="${id}-x" name="${nvpair[0]}" value="${nvpair[1]}"/>`;
   const agents: Record<string, string> = { san: "fence_brocade", dump: "fence_kdump" };
   const devices = Object.entries(plugs).map(
     ([id, plug]) => `<primitive id="${id}" class="stonith" type="${agents[id] ?? "fence_apc"}">
       <instance_attributes id="${id}-i">
       <nvpair id="${id}-h" name="pcmk_host_map" value="c:${plug}"/>
-      <nvpair id="${id}-a" name="ip" value="${id.replace("new-", "")}"/>
+      <nvpair id="${id}-a" name="ip" value="${id.replace("new-", "")}"/>${extra(id)}
       </instance_attributes></primitive>`,
   );
   const topology = levels.map(
@@ -100,11 +104,11 @@ class Site {
     this.#lag.tick(this.#nowMs);
   }
 
-  reboot(device: string): void {
+  reboot(device: string, outcome: "succeeded" | "failed" = "succeeded"): void {
     const bootId = this.replica.nodes.get("c")!.bootId;
     const about = { target: "c", gateway: "b", devices: [device], reason: "lost", bootId };
     this.commit({ kind: "fenceStarted", atMs: 0, fenceId: "f", action: "reboot", ...about });
-    const result = { outcome: "succeeded", device, detail: "" } as const;
+    const result = { outcome, device, detail: "" };
     this.commit({ kind: "fenceEnded", atMs: 0, fenceId: "f", ...result });
     this.join("second");
   }
@@ -209,20 +213,58 @@ test('a disproof within the lag outlasts the lag, and ends with an "on"', () => 
   expect([site.plan, site.stale, site.conditions]).toEqual(["pdu|bmc", "", []]);
 });
 
+test("a disproved level is not tried if its reboot cannot be verified", () => {
+  const site = new Site({ plugs: { pdu: "2" }, nvpair: ["pcmk_reboot_action", "cycle"] });
+  site.read("pdu-");
+  expect(site.plan).toBe("");
+  site.read("pdu+");
+  expect(site.plan).toBe("pdu");
+});
+
+test('a reboot that has brought a new boot makes its "on" count', () => {
+  const site = new Site(TWO_SUPPLIES);
+  site.reboot("left,right");
+  site.read("left+ right+");
+  site.run(LAG_MS);
+  site.read("left- right+");
+  expect([site.plan, site.conditions]).toEqual(["left,right bmc", []]);
+});
+
+test("a slow device is not disproved for good by its first reboot", () => {
+  const site = new Site({ plugs: { bmc: "1" } });
+  site.reboot("bmc");
+  site.read("bmc-");
+  site.read("bmc+");
+  expect([site.plan, site.conditions]).toEqual(["bmc", []]);
+});
+
+test('the "on" of a failed reboot does not end a disproof', () => {
+  const site = new Site({ plugs: { pdu: "2", bmc: "1" } });
+  site.read("pdu-");
+  site.reboot("pdu", "failed");
+  site.read("pdu+");
+  site.run(LAG_MS);
+  site.read("pdu+");
+  expect(site.plan).toBe("bmc");
+});
+
 test.each([
   { before: "bmc+", after: ["pdu+", "pdu+"], want: "bmc|pdu" },
   { before: "bmc+", after: ["pdu-", "pdu+"], want: "bmc" },
   { before: "pdu+", after: ["pdu-", "pdu+"], want: "pdu|bmc" },
-])('the "on" of our own reboot proves nothing: $before, then $after', ({ before, after, want }) => {
-  const site = new Site({ plugs: { pdu: "2", bmc: "1" } });
-  site.read(before);
-  site.reboot("pdu");
-  for (const round of [...after, "bmc+"]) {
-    site.read(round);
-    site.run(LAG_MS);
-  }
-  expect(site.plan).toBe(want);
-});
+])(
+  'the "on" of a failed reboot proves nothing: $before, then $after',
+  ({ before, after, want }) => {
+    const site = new Site({ plugs: { pdu: "2", bmc: "1" } });
+    site.read(before);
+    site.reboot("pdu", "failed");
+    for (const round of [...after, "bmc+"]) {
+      site.read(round);
+      site.run(LAG_MS);
+    }
+    expect(site.plan).toBe(want);
+  },
+);
 
 test('after a boot, "on" is current only on the device that has shown the last boot as off', () => {
   const site = new Site({ plugs: { pdu: "2", bmc: "1" } });

@@ -7,6 +7,7 @@ import {
   type FenceDevice,
   type FencingGap,
   configuredPlug,
+  deviceCommand,
   fenceDevices,
   fencePlan,
   showsPower,
@@ -49,9 +50,11 @@ export function disprovedLevels(state: State, node: NodeName): readonly Disprove
     if (plugs.length === 0) return [];
     // Beside others, an unused outlet could hide behind their "on", or get a reboot's `on`
     const isAlone = all.length === 1 && devices.length === 1;
-    const awaitsOn = plugs.every(
-      ({ reading }) => reading!.isEarly && (reading!.hasShownOn || isAlone),
-    );
+    // A reboot in one step reads no status. A level of several devices is never cycled
+    const isVerified = devices.length > 1 || deviceCommand("reboot", devices[0]!).verified;
+    const awaitsOn =
+      isVerified &&
+      plugs.every(({ reading }) => reading!.isEarly && (reading!.hasShownOn || isAlone));
     return { devices, plugs, awaitsOn };
   });
 }

@@ -2,7 +2,7 @@
  * The order in which a fencing tries its levels, and the alternatives within a level. The
  * configured order stands among equals. Source: docs/adr/0045-slow-devices.md, rule 6.
  */
-import type { NodeName } from "@quorate/core";
+import { type NodeName, PLUG_READINGS_LEVEL } from "@quorate/core";
 import type { FenceDevice, FenceLevel } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
 import { changedHostKeys } from "./changed-host-keys.ts";
@@ -42,6 +42,15 @@ export function inTrustedOrder(
     const ranks = deviceSets([level]).map(rankOf);
     return RANKS.find((rank) => ranks.includes(rank)) ?? "exempt";
   });
+}
+
+/** A peer of the previous release expects the configured order, whose delays decide the race. */
+export function inRaceOrder(
+  replica: Replica,
+  node: NodeName,
+  plan: readonly FenceLevel[],
+): readonly FenceLevel[] {
+  return replica.featureLevel < PLUG_READINGS_LEVEL ? plan : inTrustedOrder(replica, node, plan);
 }
 
 function ordered<T>(items: readonly T[], rankOf: (item: T) => Rank): readonly T[] {

@@ -6,7 +6,7 @@ import type { BootId, NodeName } from "@quorate/core";
 import { allFenceDevices, mayFence } from "@quorate/fencing-gateway";
 import { type PlugReading, type Replica, isLastingDisproof } from "@quorate/replica";
 import { configuredSets, disprovingPlugs } from "./disproved-levels.ts";
-import { powerOnsBeforeBoot, wasSwitchedOn } from "./power-ons.ts";
+import { hasRestarted, powerOnsBeforeBoot, wasSwitchedOn } from "./power-ons.ts";
 import { type PowerPlug, powerPlugs } from "./power-plugs.ts";
 
 /** One status of some plugs, which were read together during the node's current boot. */
@@ -43,9 +43,14 @@ function onReading(replica: Replica, status: PlugStatus, powerPlug: PowerPlug): 
   const isWithinLag = status.withinLag.get(plug)!;
   // An unused outlet stays on after a reboot's `on`, so later readings prove no more than the first
   const isOwn = isWithinLag && wasSwitchedOn(replica, node, device);
-  const hasShownOn = old?.hasShownOn === true || (!isOwn && old?.isOn !== true);
-  const isEarly = isWithinLag && mayBeOldOn(replica, status, powerPlug);
-  return { plug, bootId, isOn: true, isEarly, hasShownOn, isDisproved: false };
+  const hasShownOn =
+    old?.hasShownOn === true ||
+    (!isOwn && old?.isOn !== true) ||
+    hasRestarted(replica, node, device);
+  // The disproof then lasts, because a fencing that waits for an "on" would see ours
+  const isDisproved = old?.isDisproved === true && !hasShownOn;
+  const isEarly = isWithinLag && !isDisproved && mayBeOldOn(replica, status, powerPlug);
+  return { plug, bootId, isOn: true, isEarly, hasShownOn, isDisproved };
 }
 
 /** After a power cycle by hand, a lagging device shows the earlier boot's "on", and then "off". */
@@ -77,6 +82,7 @@ function offReading(replica: Replica, status: PlugStatus, powerPlug: PowerPlug):
   // The next "on" of this plug may be our own, which must not end the disproof of an unused outlet
   const awaitsOwnOn =
     !hasShownOn &&
+    !hasRestarted(replica, node, device) &&
     powerOnsBeforeBoot(replica, node).some((one) => one.getsOn && one.device.id === device.id);
   const isKnown = old?.bootId === bootId && !old.isOn && !old.isEarly && !isDisproved;
   const isEarly = withinLag.get(plug)! && !awaitsOwnOn && !isKnown;

@@ -73,6 +73,23 @@ export function wasSwitchedOn({ fences }: Replica, node: NodeName, device: Fence
   return fence !== undefined && switchedBy(fence).includes(device.id) && mayRestorePower(device);
 }
 
+/**
+ * True if the device has evidently restarted the node: a new boot has followed its last reboot and
+ * the old one never answered again, or it has passed its last drill.
+ */
+export function hasRestarted(replica: Replica, node: NodeName, { id }: FenceDevice): boolean {
+  const { fences, drills, nodes } = replica;
+  const drill = drills.fencings.findLast((one) => one.target === node && one.devices.includes(id));
+  if (drill !== undefined && drill.outcome !== "failed") return drill.outcome === "passed";
+  const fence = fences.findLast(({ target, action }) => target === node && action === "reboot");
+  return (
+    fence?.outcome === "succeeded" &&
+    fence.contradicted !== true &&
+    fence.bootId !== nodes.get(node)?.bootId &&
+    switchedBy(fence).includes(id)
+  );
+}
+
 /** True if nothing has happened to the node since this fencing: no intent, confirmation or join. */
 export function isLatestEvent({ nodes, fences }: Replica, fence: FenceRecord): boolean {
   const record = nodes.get(fence.target);

@@ -29,7 +29,7 @@ import {
   resourceIndex,
 } from "@quorate/replica";
 import { attemptQuery } from "../fence-state/fence-planning.ts";
-import { inTrustedOrder } from "../fence-state/level-order.ts";
+import { inRaceOrder } from "../fence-state/level-order.ts";
 import { type MeasuredOff, measuredOff } from "../fence-state/off-times.ts";
 import { lagMsOf, powerOnsBeforeBoot } from "../fence-state/power-ons.ts";
 import { powerPlugs } from "../fence-state/power-plugs.ts";
@@ -142,7 +142,7 @@ export function raceDelayMs(role: RaceRole, setback: Setback, race: RaceConditio
  */
 function racePlan(replica: Replica, target: NodeName): readonly FenceLevel[] {
   const { devices } = attemptQuery({ ...replica, drills: NO_DRILLS }, target);
-  return inTrustedOrder(replica, target, peerFencingPlan(replica.cib, target, devices));
+  return inRaceOrder(replica, target, peerFencingPlan(replica.cib, target, devices));
 }
 
 /**

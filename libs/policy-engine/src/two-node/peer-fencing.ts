@@ -29,7 +29,7 @@ import type { StepOutput } from "../io/step-output.ts";
 import { disprovedDevices } from "../fence-state/disproved-devices.ts";
 import { holdsFencing } from "../fence-state/drill-hold.ts";
 import { attemptQuery } from "../fence-state/fence-planning.ts";
-import { inTrustedOrder } from "../fence-state/level-order.ts";
+import { inRaceOrder } from "../fence-state/level-order.ts";
 import { hasPowerPlug } from "../fence-state/quarantined-plugs.ts";
 
 type Started = Extract<Command, { kind: "fenceStarted" }>;
@@ -66,7 +66,7 @@ export function peerFencePlan(
     (device) => !disproved.has(device.id) && !isSuspectPlug(replica, device, target),
   );
   const bootId = nodes.get(target)?.bootId ?? null;
-  const plan = inTrustedOrder(replica, target, peerFencingPlan(cib, target, devices));
+  const plan = inRaceOrder(replica, target, peerFencingPlan(cib, target, devices));
   return withoutUnwatchedSbd(plan, replica, { target, bootId });
 }
 

@@ -13,7 +13,7 @@ export interface PlugReading {
   readonly isOn: boolean;
   /** True if a lagging device may have shown a state from before that boot. */
   readonly isEarly: boolean;
-  /** True if it has shown an "on" that the cluster did not cause, since it was mapped. */
+  /** True if it has shown an "on" that counts (ADR 0045, rule 5), since it was mapped. */
   readonly hasShownOn: boolean;
   /** True if its "off" has disproved a fencing level. */
   readonly isDisproved: boolean;
