@@ -34,8 +34,8 @@ find_node() {
     done
     above=${above%/*}
   done
-  node=$(command -v node) && [ "$("$node" -p 'parseInt(process.versions.node)')" -ge 24 ] && return
-  echo "quorate: Node.js 24 or later is needed. The npm package brings its own for Linux on x64 and arm64, unless it was installed with --omit=optional." >&2
+  node=$(command -v node) && [ "$("$node" -p 'parseInt(process.versions.node)')" -ge 26 ] && return
+  echo "quorate: Node.js 26 or later is needed. The npm package brings its own for Linux on x64 and arm64, unless it was installed with --omit=optional." >&2
   exit 1
 }
 

@@ -86,7 +86,7 @@ function startWorker(): Worker {
   made.on("message", ({ answer, cpuMs }: FuzzReply) =>
     answered(cpuMs > CPU_LIMIT_MS ? { kind: "slow" } : answer, cpuMs),
   );
-  made.on("error", (error) => answered({ kind: "died", message: error.message }, 0));
+  made.on("error", (error: Error) => answered({ kind: "died", message: error.message }, 0));
   return made;
 }
 

@@ -20,7 +20,7 @@ import type {
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { Beat, MembershipReport, Progress } from "@quorate/membership";
 import type { Entry, HardState, Message } from "@quorate/raft";
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { cibOperationFromProto, cibOperationToProto } from "./log/cib-operation.ts";
 import { clusterEventFromProto, clusterEventToProto } from "./events/cluster-event.ts";
@@ -74,8 +74,8 @@ import { clusterStatusFromProto, clusterStatusToProto } from "./status/status-co
 import { type ProtoCodec, decodeWire, encodeWire } from "./wire-field.ts";
 
 /** Generates objects with a normal prototype, as production code does. */
-function record<T>(fields: { [K in keyof T]: Arbitrary<T[K]> }): Arbitrary<T> {
-  return fc.record(fields, { noNullPrototype: true }) as Arbitrary<T>;
+function record<T>(fields: { [K in keyof T]: fc.Arbitrary<T[K]> }): fc.Arbitrary<T> {
+  return fc.record(fields, { noNullPrototype: true }) as fc.Arbitrary<T>;
 }
 
 const line = fc.string({ unit: "grapheme", maxLength: 12 });
@@ -93,23 +93,25 @@ const values = fc.dictionary(fc.oneof(name, fc.constant("__proto__")), line, {
   maxKeys: 3,
   noNullPrototype: true,
 });
-const few = <T>(item: Arbitrary<T>): Arbitrary<T[]> => fc.array(item, { maxLength: 2 });
+const few = <T>(item: fc.Arbitrary<T>): fc.Arbitrary<T[]> => fc.array(item, { maxLength: 2 });
 
-const authority: Arbitrary<Authority> = record({ term: fromOne, view: nat });
+const authority: fc.Arbitrary<Authority> = record({ term: fromOne, view: nat });
 const action = fc.constantFrom("off", "on", "reboot", "status", "list", "monitor");
 const severity = fc.constantFrom(...EVENT_SEVERITIES);
 
 /** Generates values for the `doubt` field, which identifies a period in which a store is stale. */
 const number = fc.integer({ min: 1, max: 2 ** 31 - 1 });
-const orInDoubt = (state: HardState): Arbitrary<HardState> =>
+const orInDoubt = (state: HardState): fc.Arbitrary<HardState> =>
   fc.constantFrom(state, { ...state, doubt: 7 });
-const entry: Arbitrary<Entry> = record({ index: fromOne, term: fromOne, data: bytes });
-const hardState: Arbitrary<HardState> = record({ term: nat, votedFor: maybe, commit: nat }).chain(
-  orInDoubt,
-);
+const entry: fc.Arbitrary<Entry> = record({ index: fromOne, term: fromOne, data: bytes });
+const hardState: fc.Arbitrary<HardState> = record({
+  term: nat,
+  votedFor: maybe,
+  commit: nat,
+}).chain(orInDoubt);
 
 const head = { from: name, to: name, term: nat };
-const message: Arbitrary<Message> = fc.oneof(
+const message: fc.Arbitrary<Message> = fc.oneof(
   record({
     ...head,
     kind: fc.constantFrom("preVote", "vote"),
@@ -195,13 +197,13 @@ const message: Arbitrary<Message> = fc.oneof(
   }),
 );
 /** Adds an optional `version` field. */
-function maybeWithVersion<T extends object>(value: T): Arbitrary<T> {
+function maybeWithVersion<T extends object>(value: T): fc.Arbitrary<T> {
   return name
     .map((version) => ({ ...value, version }))
     .chain((told) => fc.constantFrom(value, told));
 }
 /** Adds an optional `machine` field. */
-function maybeWithMachine<T extends object>(value: T): Arbitrary<T> {
+function maybeWithMachine<T extends object>(value: T): fc.Arbitrary<T> {
   const machines = [{ firmware: "f" }, { machineId: "m" }, { firmware: "f", machineId: "m" }];
   return fc.constantFrom(value, ...machines.map((machine) => ({ ...value, machine })));
 }
@@ -213,7 +215,7 @@ const hello = record({
   clusterUuid: maybe,
   roster: fc.option(values),
 });
-const raftPacket: Arbitrary<Packet> = fc.oneof(
+const raftPacket: fc.Arbitrary<Packet> = fc.oneof(
   record({ clusterId: name, kind: fc.constant("raft"), message }),
   record({ clusterId: name, kind: fc.constant("hello"), hello }),
   record({
@@ -260,12 +262,12 @@ const raftPacket: Arbitrary<Packet> = fc.oneof(
   }),
 );
 
-const progress: Arbitrary<Progress> = record({
+const progress: fc.Arbitrary<Progress> = record({
   policyEngineAgeMs: maybeNat,
   executorAgeMs: maybeNat,
 });
 const cause = fc.constantFrom("paused", "cpu", "paging", "disk", "network", "unknown");
-const beatWithoutDelay: Arbitrary<Beat> = record({
+const beatWithoutDelay: fc.Arbitrary<Beat> = record({
   clusterId: name,
   from: name,
   bootId: name,
@@ -281,10 +283,10 @@ const beatWithoutDelay: Arbitrary<Beat> = record({
 })
   .chain(maybeWithVersion)
   .chain(maybeWithMachine);
-const beat: Arbitrary<Beat> = fc
+const beat: fc.Arbitrary<Beat> = fc
   .tuple(beatWithoutDelay, fc.option(record({ durationMs: nat, cause })))
   .map(([rest, delay]) => (delay === null ? rest : { ...rest, delay }));
-const baseReport: Arbitrary<MembershipReport> = record({
+const baseReport: fc.Arbitrary<MembershipReport> = record({
   node: name,
   bootId: name,
   session: name,
@@ -314,7 +316,7 @@ const baseReport: Arbitrary<MembershipReport> = record({
 })
   .chain(maybeWithVersion)
   .chain(maybeWithMachine);
-const membershipReport: Arbitrary<MembershipReport> = fc
+const membershipReport: fc.Arbitrary<MembershipReport> = fc
   .tuple(
     baseReport,
     names,
@@ -329,7 +331,7 @@ const membershipReport: Arbitrary<MembershipReport> = fc
   }));
 
 const agent = record({ class: name, provider: maybe, type: name });
-const operation: Arbitrary<Operation> = record({
+const operation: fc.Arbitrary<Operation> = record({
   transitionKey: name,
   resource: name,
   agent,
@@ -340,7 +342,7 @@ const operation: Arbitrary<Operation> = record({
   parameters: values,
   meta: values,
 });
-const plainResult: Arbitrary<OperationResult> = record({
+const plainResult: fc.Arbitrary<OperationResult> = record({
   operation,
   callId: nat,
   status: fc.constantFrom("done", "timeout", "error", "cancelled", "lost"),
@@ -351,16 +353,16 @@ const plainResult: Arbitrary<OperationResult> = record({
   execMs: nat,
   queueMs: nat,
 });
-const reload: Arbitrary<NonNullable<OperationResult["reload"]>> = record({
+const reload: fc.Arbitrary<NonNullable<OperationResult["reload"]>> = record({
   action: name,
   restartParameters: fc.array(name),
 });
-const result: Arbitrary<OperationResult> = fc.oneof(
+const result: fc.Arbitrary<OperationResult> = fc.oneof(
   plainResult,
   fc.tuple(plainResult, reload).map(([plain, support]) => ({ ...plain, reload: support })),
 );
 const session = { authority, session: name };
-const executorRequest: Arbitrary<ExecutorRequest> = fc.oneof(
+const executorRequest: fc.Arbitrary<ExecutorRequest> = fc.oneof(
   record({ kind: fc.constant("claim"), authority, dc: name }),
   record({ kind: fc.constant("claim"), authority, dc: name, loggedDigest: name }),
   record({ kind: fc.constant("execute"), ...session, sequence: fromOne, budgetMs: nat, operation }),
@@ -392,7 +394,7 @@ const refusal = fc.constantFrom(
   "invalid",
 );
 const anyAuthority = record({ term: nat, view: nat });
-const executorReply: Arbitrary<ExecutorReply> = fc.oneof(
+const executorReply: fc.Arbitrary<ExecutorReply> = fc.oneof(
   record({
     kind: fc.constant("claimed"),
     node: name,
@@ -422,7 +424,7 @@ const executorReply: Arbitrary<ExecutorReply> = fc.oneof(
     message: line,
   }),
 );
-const executorReport: Arbitrary<ExecutorReport> = record({
+const executorReport: fc.Arbitrary<ExecutorReport> = record({
   node: name,
   bootId: name,
   session: name,
@@ -440,12 +442,12 @@ const fenceFields = {
   devices: few(record({ id: name, agent: name, parameters: values })),
   timeoutMs: nat,
 };
-const fenceRequest: Arbitrary<FenceRequest> = fc.oneof(
+const fenceRequest: fc.Arbitrary<FenceRequest> = fc.oneof(
   record(fenceFields),
   record({ ...fenceFields, deviceTimeoutMs: nat }),
   record({ ...fenceFields, staleOffMs: record({ bmc: nat }) }),
 );
-const fenceReply: Arbitrary<FenceReply> = record({
+const fenceReply: fc.Arbitrary<FenceReply> = record({
   fenceId: name,
   outcome: fc.constantFrom("succeeded", "failed", "unknown", "refused"),
   device: maybe,
@@ -455,7 +457,7 @@ const fenceReply: Arbitrary<FenceReply> = record({
   elapsedMs: nat,
 });
 
-const section: Arbitrary<CibSection> = fc.constantFrom(
+const section: fc.Arbitrary<CibSection> = fc.constantFrom(
   "all",
   "configuration",
   "crm_config",
@@ -470,14 +472,14 @@ const section: Arbitrary<CibSection> = fc.constantFrom(
   "op_defaults",
   "status",
 );
-const cibOperation: Arbitrary<CibOperation> = fc.oneof(
+const cibOperation: fc.Arbitrary<CibOperation> = fc.oneof(
   record({ kind: fc.constant("replace"), section, xml: name, force: flag }),
   record({ kind: fc.constant("modify"), section, xml: name, allowCreate: flag }),
   record({ kind: fc.constant("create"), section, xml: name, parentId: maybe }),
   record({ kind: fc.constant("delete"), section, xml: name }),
 );
 
-const clusterEvent: Arbitrary<ClusterEvent> = record({
+const clusterEvent: fc.Arbitrary<ClusterEvent> = record({
   index: fromOne,
   ordinal: nat32,
   type: name,
@@ -528,7 +530,7 @@ const RUN_CHANGES = [
   { kind: "report", task: 7, basis: RUN_BASIS, report: { node: "n1", outcome: "no", detail: "d" } },
 ];
 const asked = { atMs: nat, requestId: name };
-const command: Arbitrary<Command> = fc.oneof(
+const command: fc.Arbitrary<Command> = fc.oneof(
   record({
     kind: fc.constant("view"),
     ...at,
@@ -738,7 +740,7 @@ const command: Arbitrary<Command> = fc.oneof(
   record({ kind: fc.constant("cursor"), recipient: name, index: nat, ordinal: nat32 }),
 );
 
-const node: Arbitrary<NodeStatus> = record({
+const node: fc.Arbitrary<NodeStatus> = record({
   name,
   online: flag,
   standby: flag,
@@ -767,11 +769,11 @@ const leaf = {
   orphan: flag,
   pendingTask: maybe,
 } as const;
-const tree = (levels: number): Arbitrary<ResourceStatus> =>
+const tree = (levels: number): fc.Arbitrary<ResourceStatus> =>
   record({ ...leaf, children: levels === 0 ? fc.constant([]) : few(tree(levels - 1)) });
 /** A clone of groups of primitives. */
 const resource = tree(2);
-const fence: Arbitrary<FenceRecord> = record({
+const fence: fc.Arbitrary<FenceRecord> = record({
   fenceId: name,
   target: name,
   action: fc.constantFrom("off", "on", "reboot", "unknown"),
@@ -794,7 +796,7 @@ const failedOperation = record({
   atMs: maybeNat,
   execMs: maybeNat,
 });
-const clusterStatus: Arbitrary<ClusterStatus> = record({
+const clusterStatus: fc.Arbitrary<ClusterStatus> = record({
   cluster: name,
   stack: line,
   node: name,
@@ -857,14 +859,14 @@ const clusterStatus: Arbitrary<ClusterStatus> = record({
 
 interface WireType {
   readonly name: string;
-  readonly arbitrary: Arbitrary<unknown>;
+  readonly arbitrary: fc.Arbitrary<unknown>;
   readonly encode: (value: unknown) => Uint8Array;
   readonly decode: (bytes: Uint8Array) => unknown;
 }
 
 function wireType<T>(
   type: string,
-  arbitrary: Arbitrary<T>,
+  arbitrary: fc.Arbitrary<T>,
   encode: (value: T) => Uint8Array,
   decode: (bytes: Uint8Array) => T,
 ): WireType {
@@ -874,7 +876,7 @@ function wireType<T>(
 /** Builds the test case for a type that only occurs inside other messages. */
 function part<T, P>(
   type: string,
-  arbitrary: Arbitrary<T>,
+  arbitrary: fc.Arbitrary<T>,
   {
     codec,
     to,
@@ -895,7 +897,7 @@ function part<T, P>(
 
 const address = fc.constantFrom("0a000005", "20010db8000000000000000000000005");
 const port = fc.nat(65_535);
-const addressClients: Arbitrary<AddressClients> = record({
+const addressClients: fc.Arbitrary<AddressClients> = record({
   address,
   clients: few(record({ address, port, serverPort: port })),
 });

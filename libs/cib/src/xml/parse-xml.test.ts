@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { XmlElement } from "../types.ts";
 import { equalElements, makeElement } from "./element.ts";

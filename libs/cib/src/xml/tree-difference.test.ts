@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { XmlElement } from "../types.ts";
 import { makeElement, withAttribute } from "./element.ts";
 import { differenceOf, withDifference } from "./tree-difference.ts";

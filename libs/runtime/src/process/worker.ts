@@ -1,9 +1,9 @@
 /** A worker thread with typed messages, such as the scheduler or membership in quorate-node. */
 import { setFlagsFromString } from "node:v8";
-import { type TransferListItem, Worker } from "node:worker_threads";
+import { type Transferable, Worker } from "node:worker_threads";
 
 export interface WorkerHandle<Request> {
-  post(message: Request, transfer?: readonly TransferListItem[]): void;
+  post(message: Request, transfer?: readonly Transferable[]): void;
   /** Stops the thread immediately, without calling `onExit`. */
   terminate(): Promise<void>;
 }

@@ -1,4 +1,5 @@
 /** Authorizes every call from a non-administrator before its handler runs. */
+import type { EventEmitter } from "node:events";
 import type { ServerUnaryCall, ServerWritableStream, UntypedHandleCall } from "@grpc/grpc-js";
 import type { RpcService } from "./rpc-service.ts";
 import { statusOf } from "./rpc-status.ts";
@@ -54,7 +55,8 @@ export function guardServices(services: readonly RpcService[], guard: RpcGuard):
         if (call.cancelled) return;
         if (isStream) {
           streams.set(call, facts);
-          call.on("close", () => streams.delete(call)).on("cancelled", () => streams.delete(call));
+          const events: EventEmitter = call;
+          for (const name of ["close", "cancelled"]) events.on(name, () => streams.delete(call));
         }
         handle(call, callback);
       };

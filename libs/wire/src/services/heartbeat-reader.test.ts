@@ -1,5 +1,5 @@
 import type { Beat } from "@quorate/membership";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeHeartbeat, encodeHeartbeat } from "./heartbeat.ts";
 import { HeartbeatReader } from "./heartbeat-reader.ts";

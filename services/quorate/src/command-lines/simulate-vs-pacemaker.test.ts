@@ -152,15 +152,13 @@ function sectionOf(text: string, title: string): string[] {
   const lines = text.split("\n");
   const from = lines.findIndex((line) => line.startsWith(title));
   const to = lines.findIndex((line, at) => at > from && line === "");
-  return (
-    (from < 0 ? [] : lines.slice(from + 1, to < 0 ? undefined : to))
-      .filter((line) => line.startsWith("  * "))
-      .map((line) => line.replace(/ {2}(due to|blocked).*$/, "").replaceAll(/ +/g, " "))
-      // Ignore `clear_failcount` actions. crm_simulate records an injected failure without a
-      // digest, so it treats the operation's definition as changed and clears the failure at once
-      .filter((line) => !line.includes("clear_failcount"))
-      .sort()
-  );
+  return (from < 0 ? [] : lines.slice(from + 1, to < 0 ? undefined : to))
+    .filter((line) => line.startsWith("  * "))
+    .map((line) => line.replace(/ {2}(due to|blocked).*$/, "").replaceAll(/ +/g, " "))
+    // Ignore `clear_failcount` actions. crm_simulate records an injected failure without a
+    // digest, so it treats the operation's definition as changed and clears the failure at once
+    .filter((line) => !line.includes("clear_failcount"))
+    .sort();
 }
 
 // Skipped without programs from Debian's archive
