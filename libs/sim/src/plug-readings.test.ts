@@ -1,11 +1,14 @@
 /** The readings of plugs in whole clusters. device-mutations.ts has further scenarios. */
+import { Prng } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import {
   AFTER_LAG_MS,
+  type PlugOptions,
   PlugStage,
   hangBehindOnlyOutlet,
   hangBehindUnusedOutlet,
 } from "./directed/plug-scenarios.ts";
+import { type DevicePlan, type Layout, devicePlan } from "./world/fence-device-wiring.ts";
 import { QUICK_TIMING } from "./world/timing.ts";
 
 const TWO_NODES = { nodes: 2, twoNodes: true };
@@ -82,4 +85,22 @@ test("after a power-on by hand, a stale status does not confirm an off that is i
   stage.hang();
   stage.run(30_000);
   expect(condition()).toBe("fencing");
+});
+
+describe("an unused outlet that has not been read", () => {
+  const rebooting = (layout: Layout): DevicePlan =>
+    devicePlan({ layout, action: "reboot", initialNodes: [], prng: new Prng(1) });
+  const head = '<instance_attributes id="pdu-parameters">';
+  const cycle = `${head}<nvpair id="cycle" name="pcmk_reboot_action" value="cycle"/>`;
+
+  test.each<[string, string, PlugOptions]>([
+    ["alone", "pdu", { plan: rebooting("one") }],
+    ["of one of two nodes", "pdu", TWO_NODES],
+    ["with a cycle", "pdu", { plan: rebooting("one"), edit: (cib) => cib.replace(head, cycle) }],
+    ["beside another supply", "left", { plan: rebooting("pair") }],
+  ])("fences no node: %s", (_, unused, options) => {
+    const stage = new PlugStage([unused], options);
+    stage.hang();
+    expect(() => stage.forbid("g0 moves", AFTER_LAG_MS, () => stage.hasMoved)).not.toThrow();
+  });
 });

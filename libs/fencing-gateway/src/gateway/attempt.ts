@@ -46,6 +46,7 @@ import {
   unconfirmedOutcome,
 } from "./device-progress.ts";
 import { isAdvisoryCheck, waitsForBusyDevice } from "./preempt-power-status-queries.ts";
+import { showsPower } from "./stale-off.ts";
 import {
   isSingleOn,
   isWorthPolling,
@@ -93,7 +94,8 @@ type Running = Extract<Phase, { kind: "running" }>;
 
 /** Marks an attempt whose failure says nothing about the device. It must not change. */
 export const TARGET_REBOOTED = "the target rebooted during the attempt";
-const STALE_OFF = "off, which may date from before the last power-on";
+const STALE_OFF =
+  'off, which proves nothing: the plug has not shown "on" since it was mapped or last powered on';
 /**
  * Grace period after the timeout of a device call. If the device driver has not answered by the end
  * of this period, the result is `unknown`.
@@ -339,6 +341,12 @@ export function finishRun(attempt: Attempt, result: DeviceResult, nowMs: Monoton
       return finishIdentify(attempt, progress, result, nowMs);
     case "precheck": {
       const isOn = result.kind === "done" && result.powered === true;
+      // No status will follow this command, so this "on" is the only proof of the plug
+      if (!isOn && !progress.command.verified) {
+        const isOff = result.kind === "done" && result.powered === false;
+        const commandNote = `not sent, since the status is ${isOff ? STALE_OFF : "unknown"}`;
+        return nextDevice(finishDevice(attempt, { ...progress, commandNote }), nowMs);
+      }
       const next = isOn ? { ...progress, staleOffUntilMs: null } : progress;
       return scheduleStep(attempt, next, { next: "command", pauseMs: 0, nowMs });
     }
@@ -419,7 +427,9 @@ function delayOf({ request, past, chance }: Attempt, { device }: DeviceProgress)
 /** Schedules the first command on a device. */
 function scheduleCommand(attempt: Attempt, progress: DeviceProgress, nowMs: MonotonicMs): Attempt {
   const pauseMs = delayOf(attempt, progress);
-  const needsPrecheck = progress.command.verified && progress.staleOffUntilMs !== null;
+  const { command, device, staleOffUntilMs } = progress;
+  const isCycle = command.action === "reboot" && showsPower(device);
+  const needsPrecheck = (command.verified || isCycle) && staleOffUntilMs !== null;
   const next = needsPrecheck ? "precheck" : "command";
   return scheduleStep(attempt, progress, { next, pauseMs, nowMs });
 }

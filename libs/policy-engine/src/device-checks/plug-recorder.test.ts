@@ -208,9 +208,9 @@ test('a disproof within the lag outlasts the lag, and ends with an "on"', () => 
   const site = new Site({ plugs: { pdu: "2", bmc: "1" } });
   site.read("pdu-");
   site.run(LAG_MS);
-  expect([site.plan, site.stale]).toEqual(["bmc|pdu", "pdu"]);
+  expect([site.plan, site.stale]).toEqual(["bmc|pdu", "pdu,bmc"]);
   site.read("pdu+");
-  expect([site.plan, site.stale, site.conditions]).toEqual(["pdu|bmc", "", []]);
+  expect([site.plan, site.stale, site.conditions]).toEqual(["pdu|bmc", "bmc", []]);
 });
 
 test("a disproved level is not tried if its reboot cannot be verified", () => {
@@ -283,6 +283,18 @@ test("devices that show no power are exempt, and keep their places", () => {
   const site = new Site({ plugs, levels: Object.keys(plugs) });
   site.read("dump- san- bmc+");
   expect([site.plan, site.stale]).toEqual(["dump bmc san pdu", "pdu"]);
+});
+
+test.each([
+  { level: FEATURE_LEVEL, bootId: "first", want: "pdu" },
+  { level: FEATURE_LEVEL, bootId: null, want: "" },
+  { level: LOWEST_LEVEL, bootId: "first", want: "" },
+])("an unread plug after the lag: level $level, boot $bootId", ({ level, bootId, want }) => {
+  const site = new Site({ plugs: { pdu: "2" } }, level);
+  const { nodes } = site.replica;
+  nodes.set("c", { ...nodes.get("c")!, bootId });
+  site.run(LAG_MS);
+  expect(site.stale).toBe(want);
 });
 
 test("a reading that changes nothing is not written", () => {

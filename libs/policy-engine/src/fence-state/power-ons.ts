@@ -15,6 +15,7 @@ import {
   statusLagMs,
 } from "@quorate/fencing-gateway";
 import type { FenceRecord, Replica } from "@quorate/replica";
+import { drilledDevices } from "./drill-levels.ts";
 import { attemptQuery } from "./fence-planning.ts";
 
 /** Has one line for each node and device: `NODE DEVICE FENCE-ID STATE`. */
@@ -80,7 +81,8 @@ export function wasSwitchedOn({ fences }: Replica, node: NodeName, device: Fence
 export function hasRestarted(replica: Replica, node: NodeName, { id }: FenceDevice): boolean {
   const { fences, drills, nodes } = replica;
   const drill = drills.fencings.findLast((one) => one.target === node && one.devices.includes(id));
-  if (drill !== undefined && drill.outcome !== "failed") return drill.outcome === "passed";
+  if (drill !== undefined && drill.outcome !== "failed" && drilledDevices(replica, drill) !== null)
+    return drill.outcome === "passed";
   const fence = fences.findLast(({ target, action }) => target === node && action === "reboot");
   return (
     fence?.outcome === "succeeded" &&

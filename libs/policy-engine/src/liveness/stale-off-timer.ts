@@ -4,7 +4,7 @@
  * node counts, so a new DC continues the count, and wall clocks play no part.
  * Source: docs/adr/0045-slow-devices.md, rule 2.
  */
-import type { MonotonicMs, NodeName } from "@quorate/core";
+import { type MonotonicMs, type NodeName, PLUG_READINGS_LEVEL } from "@quorate/core";
 import type { FenceDevice, FenceRequest } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
 import { devicesAwaitingOn } from "../fence-state/disproved-levels.ts";
@@ -47,11 +47,15 @@ export class StaleOffTimer {
     const { target, devices, timeoutMs } = request;
     if (target === null) return request;
     const replica = this.#replica;
-    const bootId = replica.nodes.get(target)?.bootId;
+    const bootId = replica.nodes.get(target)?.bootId ?? null;
+    const needsProof = bootId !== null && replica.featureLevel >= PLUG_READINGS_LEVEL;
     const awaitingOn = devicesAwaitingOn(replica, target);
     const staleMs = (device: FenceDevice): number => {
-      if (awaitingOn.includes(device.id)) return Math.ceil(timeoutMs);
-      const isCurrent = powerPlugs(replica, target, [device]).every(
+      const plugs = powerPlugs(replica, target, [device]);
+      // An unused outlet shows "off" however long we wait
+      const mayBeUnused = needsProof && plugs.some(({ reading }) => reading?.hasShownOn !== true);
+      if (mayBeUnused || awaitingOn.includes(device.id)) return Math.ceil(timeoutMs);
+      const isCurrent = plugs.every(
         ({ reading }) => reading !== undefined && reading.bootId === bootId && !reading.isEarly,
       );
       return isCurrent ? 0 : this.lagLeftMs(target, device, nowMs);

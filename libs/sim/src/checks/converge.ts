@@ -128,12 +128,12 @@ export function attend(world: World): void {
   clearDisproofs(world);
 }
 
-/** Acts like `quorate drill clear`, for the plugs that showed "off" while a device was faulty. */
+/** Acts like `quorate drill clear`, for the machines whose outlets were really wrong. */
 function clearDisproofs(world: World): void {
   for (const node of world.nodes.values()) {
     if (node.engine?.raftStatus.role !== "leader") continue;
     const nodes = [...node.engine.replica.plugs].flatMap(([name, readings]) =>
-      readings.some(({ isDisproved }) => isDisproved) ? name : [],
+      world.power.wasSpoiled(name) && readings.some(({ isDisproved }) => isDisproved) ? name : [],
     );
     if (nodes.length === 0) continue;
     world.note(`an operator clears the plugs of ${nodes.join(", ")}`);

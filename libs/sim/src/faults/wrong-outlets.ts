@@ -19,7 +19,6 @@ export type WrongOutlet = (typeof WRONG_OUTLETS)[number];
 
 /** The time that the cluster gets to see an outlet: longer than any lag, and a further reading. */
 const SEEN_MS = 150_000;
-const POLL_MS = 100;
 
 export class WrongOutlets {
   readonly #world: World;
@@ -44,19 +43,9 @@ export class WrongOutlets {
     world.power.spoil(this.#device, name, { isUnused: this.#kind !== "locked-on", isLocked });
   }
 
-  /** Runs the calm cluster until it has seen the outlet, or has had ample time to. */
+  /** Gives the cluster time to see an outlet as off, if it will later be on like a correct one. */
   awaitReading(): void {
-    if (this.#kind === "slow" || this.#kind === "locked-on") return;
-    const world = this.#world;
-    // An "on" within a slow device's lag rightly ends a disproof
-    const mustLast = this.#kind === "swapped" || this.#prng.below(2) === 0;
-    const isSeen = ({ engine }: SimNode): boolean =>
-      (engine?.replica.plugs.get(this.#victim.name) ?? []).some(
-        ({ isDisproved, isEarly }) => isDisproved && !(mustLast && isEarly),
-      );
-    const endMs = world.queue.nowMs + SEEN_MS;
-    while (world.queue.nowMs < endMs && ![...world.nodes.values()].every(isSeen))
-      world.run(world.queue.nowMs + POLL_MS);
+    if (this.#kind === "swapped") this.#world.run(this.#world.queue.nowMs + SEEN_MS);
   }
 
   /** Gets the victim fenced while it runs. Call when the faults begin. */

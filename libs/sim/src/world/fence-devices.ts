@@ -88,6 +88,7 @@ export class FenceDevices {
   readonly #faults = new Map<string, DeviceFault>();
   /** The devices that never answer again. */
   readonly #dead = new Set<string>();
+  readonly #spoiled = new Set<NodeName>();
   readonly #staleMs = new Map<string, number>();
   /**
    * The fence devices that falsely reported a running machine as off, keyed by the machine's boot
@@ -256,13 +257,20 @@ export class FenceDevices {
 
   /** Unlike the fault `crossed`, a swap excuses no violation of an invariant. Null undoes it. */
   swapCables(swap: CableSwap | null): void {
+    for (const node of swap?.nodes ?? []) this.#spoiled.add(node);
     this.#outlets.swap = swap;
   }
 
   /** Gives an outlet a flaw until `healAll`. It excuses no violation of an invariant. */
   spoil(device: string, node: NodeName, flaw: OutletFlaw): void {
     this.#hasEverFailed = true;
+    this.#spoiled.add(node);
     this.#outlets.spoil(device, node, flaw);
+  }
+
+  /** True if an outlet of the machine has been wrong, or given a false "off" that was no lag. */
+  wasSpoiled(node: NodeName): boolean {
+    return this.#spoiled.has(node) || this.miswired.has(node);
   }
 
   /** Switches one outlet on or off at the device. */
@@ -337,8 +345,9 @@ export class FenceDevices {
     this.#serve(gateway, run, fault === undefined ? answer : this.#distorted(run, fault, answer));
   }
 
-  #distorted({ timeoutMs }: DeviceRun, fault: StatusFault, answer: Answer): Answer {
+  #distorted({ target, timeoutMs }: DeviceRun, fault: StatusFault, answer: Answer): Answer {
     this.#hasEverFailed = true;
+    if (fault === "false-off") this.#spoiled.add(target!);
     if (fault === "false-on") this.#slowBmc = null;
     return (result) => {
       if (result.kind !== "done") return answer(result);
@@ -449,6 +458,7 @@ export class FenceDevices {
     if (target === null) return null;
     const isCrossed = this.#faults.get(device.id) === "crossed" && !this.#outlets.hasFlaws;
     const meant = isCrossed ? neighbourOf(target) : target;
+    if (isCrossed) this.#spoiled.add(target).add(meant);
     const id = isCrossed ? this.#feederOf(meant, device.id) : device.id;
     if (action === "on") this.#machines.unfence(meant);
     // With crossed cables, this command switches on another machine's supply that was already
