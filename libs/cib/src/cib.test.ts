@@ -167,7 +167,7 @@ test("the digest ignores attribute order", () => {
 // No input from an administrator or another program may crash the parser.
 test.each(["complete", "heartbeat-2.0", "pacemaker-1.2"])(
   "property: %s with mutated words is either rejected, or loads and round-trips",
-  (name) => {
+  async (name) => {
     const text = readFileSync(new URL(`../testdata/${name}.xml`, import.meta.url), "utf8");
     const words = text.split(/([<>="\s/]+)/);
     const strange = [
@@ -190,7 +190,7 @@ test.each(["complete", "heartbeat-2.0", "pacemaker-1.2"])(
       fc.constantFrom(...strange),
       fc.nat(words.length - 1).map((at) => words[at] ?? ""),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.nat(words.length - 1), word), { minLength: 1, maxLength: 5 }),
         (edits) => {

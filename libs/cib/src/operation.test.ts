@@ -499,9 +499,9 @@ const anOperation: fc.Arbitrary<CibOperation> = fc
     return kind === "create" ? create(section, xml, parentId) : remove(section, xml);
   });
 
-test("property: after any operations, ids stay unique, versions grow, and the digest survives a round trip", () => {
+test("property: after any operations, ids stay unique, versions grow, and the digest survives a round trip", async () => {
   let applied = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anOperation, { minLength: 8, maxLength: 16 }), (operations) => {
       let cib = BASE;
       for (const operation of operations) {

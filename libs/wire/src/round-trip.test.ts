@@ -950,8 +950,8 @@ const TYPES: readonly WireType[] = [
 describe.each(TYPES)("$name", ({ arbitrary, encode, decode }) => {
   const runs = { numRuns: 100 };
 
-  test("round-trips, and equal values give equal bytes", () => {
-    fc.assert(
+  test("round-trips, and equal values give equal bytes", async () => {
+    await fc.assert(
       fc.property(arbitrary, (value) => {
         const encoded = encode(value);
         expect(decode(encoded)).toStrictEqual(value);
@@ -961,8 +961,8 @@ describe.each(TYPES)("$name", ({ arbitrary, encode, decode }) => {
     );
   });
 
-  test("ignores unknown fields from a newer version", () => {
-    fc.assert(
+  test("ignores unknown fields from a newer version", async () => {
+    await fc.assert(
       fc.property(arbitrary, nat32, line, (value, number, words) => {
         const unknown = new BinaryWriter()
           .uint32((1999 << 3) | 0)
@@ -976,8 +976,8 @@ describe.each(TYPES)("$name", ({ arbitrary, encode, decode }) => {
     );
   });
 
-  test("truncated or corrupted bytes are decoded or rejected, without other errors", () => {
-    fc.assert(
+  test("truncated or corrupted bytes are decoded or rejected, without other errors", async () => {
+    await fc.assert(
       fc.property(arbitrary, nat32, fc.integer({ min: 1, max: 255 }), (value, place, change) => {
         const encoded = encode(value);
         const cut = encoded.slice(0, place % (encoded.length + 1));
@@ -990,8 +990,8 @@ describe.each(TYPES)("$name", ({ arbitrary, encode, decode }) => {
     );
   });
 
-  test("random bytes are decoded or rejected, without other errors", () => {
-    fc.assert(
+  test("random bytes are decoded or rejected, without other errors", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (noise) => readsOrRefuses(() => decode(noise))),
       runs,
     );

@@ -211,8 +211,8 @@ const xmlTree = fc.letrec<{ element: XmlElement }>((tie) => ({
   ),
 })).element;
 
-test("property: serialized trees round-trip, indented or not", () => {
-  fc.assert(
+test("property: serialized trees round-trip, indented or not", async () => {
+  await fc.assert(
     fc.property(xmlTree, fc.boolean(), (tree, indent) => {
       const result = parseXml(serializeXml(tree, { indent }));
       return (
@@ -226,7 +226,7 @@ test("property: serialized trees round-trip, indented or not", () => {
 
 const SEED = `<?xml version="1.0"?><!DOCTYPE cib [<!ENTITY e "x">]><cib a="1" b='2'><!-- c --><p id="x&amp;"><q/><![CDATA[ ]]></p><?pi x?></cib>`;
 
-test("property: mutated text never throws, and errors have a message and a position", () => {
+test("property: mutated text never throws, and errors have a message and a position", async () => {
   const piece = fc.constantFrom(
     "<",
     ">",
@@ -251,7 +251,7 @@ test("property: mutated text never throws, and errors have a message and a posit
     "]]>",
   );
   const edit = fc.record({ at: fc.nat(SEED.length), drop: fc.nat(3), add: piece });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(edit, { minLength: 1, maxLength: 6 }), (edits) => {
       let text = SEED;
       for (const { at, drop, add } of edits) text = text.slice(0, at) + add + text.slice(at + drop);

@@ -55,9 +55,9 @@ test("unchanged elements are neither included in the difference nor copied", () 
 });
 
 // A thread that receives only differences must always end up with the same document as the sender.
-test("property: a copy stays in sync through any sequence of changes", () => {
+test("property: a copy stays in sync through any sequence of changes", async () => {
   const step = fc.record({ at: fc.nat(6), kind: fc.constantFrom("drop", "add", "set", "swap") });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
       let own = tree,
         theirs = copyOf(tree);

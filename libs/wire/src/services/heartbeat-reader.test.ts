@@ -26,8 +26,8 @@ const beats: fc.Arbitrary<Beat> = fc.record({
   state: fc.constantFrom("up", "leaving", "daemon-down"),
 });
 
-test("the cache never changes the result of decoding a heartbeat", () => {
-  fc.assert(
+test("the cache never changes the result of decoding a heartbeat", async () => {
+  await fc.assert(
     fc.property(fc.array(beats, { maxLength: 12 }), (said) => {
       const reader = new HeartbeatReader();
       for (const bytes of said.map(encodeHeartbeat))
@@ -46,7 +46,7 @@ test("unchanged lists are not decoded again", () => {
   expect(second).toEqual({ ...lively, sequence: 2, link: "other" });
 });
 
-test("corrupted bytes give the same result as without the cache", () => {
+test("corrupted bytes give the same result as without the cache", async () => {
   const outcome = (read: () => Beat): unknown => {
     try {
       return read();
@@ -55,7 +55,7 @@ test("corrupted bytes give the same result as without the cache", () => {
     }
   };
   const reader = new HeartbeatReader();
-  fc.assert(
+  await fc.assert(
     fc.property(beats, fc.nat(), fc.nat({ max: 255 }), fc.boolean(), (beat, at, byte, isCut) => {
       const bytes = encodeHeartbeat(beat);
       reader.read(bytes);
