@@ -19,7 +19,9 @@ beforeAll(async () => {
   cluster = await startTestCluster({ secure: false, nodes: 3, groups: 2, programs: "services" });
 });
 afterAll(() => cluster?.close());
-beforeEach(async () => void (await cluster.settled()));
+beforeEach(async () => {
+  await cluster.settled();
+});
 afterEach(() => expect([...cluster.owners.conflicts(), ...cluster.events.problems()]).toEqual([]));
 
 const servers = (): Server[] => serversOf(cluster).sort((a, b) => a.group - b.group);

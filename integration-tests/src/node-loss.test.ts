@@ -59,7 +59,9 @@ afterAll(async () => {
   await cluster?.close();
   await Promise.all([mail?.close(), webhook?.close()]);
 });
-beforeEach(async () => void (await cluster.settled()));
+beforeEach(async () => {
+  await cluster.settled();
+});
 afterEach(() => expect([...cluster.owners.conflicts(), ...cluster.events.problems()]).toEqual([]));
 
 /** Waits until the group has failed over, and checks that the events occurred in a safe order. */

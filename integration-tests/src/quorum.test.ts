@@ -29,7 +29,9 @@ beforeAll(async () => {
   });
 });
 afterAll(() => cluster?.close());
-beforeEach(async () => void (await cluster.settled()));
+beforeEach(async () => {
+  await cluster.settled();
+});
 afterEach(() => expect([...cluster.owners.conflicts(), ...cluster.events.problems()]).toEqual([]));
 
 test("two of five nodes lost at once: the others continue, and both rejoin after fencing reboots them", async () => {

@@ -36,7 +36,9 @@ beforeAll(async () => {
   beforeKills = cluster.events.mark();
 });
 afterAll(() => cluster?.close());
-beforeEach(async () => void (await cluster.settled()));
+beforeEach(async () => {
+  await cluster.settled();
+});
 afterEach(() => expect([...cluster.owners.conflicts(), ...cluster.events.problems()]).toEqual([]));
 
 const servers = (): Server[] => serversOf(cluster).sort((a, b) => a.group - b.group);

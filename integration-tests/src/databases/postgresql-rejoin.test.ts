@@ -62,7 +62,9 @@ describe.runIf(HAS_MACHINES)("a former primary", () => {
     sandbox = await startServerSandbox(FUNCTIONS);
     await must(`create fresh\n${FAKE_TOOLS}`);
   });
-  beforeEach(async () => void (await must(RESET)));
+  beforeEach(async () => {
+    await must(RESET);
+  });
   afterAll(() => sandbox?.remove());
 
   test("that crashed is probed and stopped without an error, and starts only after a copy", async () => {

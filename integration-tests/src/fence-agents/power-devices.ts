@@ -60,7 +60,9 @@ async function startBmc(cluster: FencingCluster, node: string): Promise<Bmc> {
     });
   let simulator = await start();
   let close = (): Promise<unknown> => simulator.close();
-  onTestFinished(async () => void (await close()));
+  onTestFinished(async () => {
+    await close();
+  });
   return {
     commands: () => simulator.orders().filter((line) => line !== ""),
     async die() {

@@ -29,6 +29,8 @@ export function sessionCalls(client: SessionServiceClient, limits: CallLimits): 
   return {
     createTicket: (request = {}) => unaryCall(client, "createTicket", request, limits.change),
     openSession: (ticket) => unaryCall(client, "openSession", { ticket }, limits.change),
-    closeSessions: async () => void (await unaryCall(client, "closeSessions", {}, limits.change)),
+    closeSessions: async () => {
+      await unaryCall(client, "closeSessions", {}, limits.change);
+    },
   };
 }

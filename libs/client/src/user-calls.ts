@@ -41,8 +41,11 @@ export function userCalls(client: UserServiceClient, limits: CallLimits): UserCa
       return { ...identity, abilities: Object.fromEntries(entries) };
     },
     listUsers: async () => (await unaryCall(client, "listUsers", {}, limits.read)).users,
-    putUser: async (request) => void (await unaryCall(client, "putUser", request, limits.change)),
-    removeUser: async (request) =>
-      void (await unaryCall(client, "removeUser", request, limits.change)),
+    putUser: async (request) => {
+      await unaryCall(client, "putUser", request, limits.change);
+    },
+    removeUser: async (request) => {
+      await unaryCall(client, "removeUser", request, limits.change);
+    },
   };
 }

@@ -258,7 +258,9 @@ export class SimNode implements Machine {
     this.#pause = pause;
     this.clock.pause(pause);
     network.hold(this.name, buffered);
-    queue.after(lastsMs, () => void (this.#pause === pause && this.#resume(pause, beganAtMs)));
+    queue.after(lastsMs, () => {
+      if (this.#pause === pause) this.#resume(pause, beganAtMs);
+    });
   }
 
   #resume({ lastsMs, stopsClock, readsFirst }: Pause, beganAtMs: number): void {

@@ -608,7 +608,9 @@ export class World implements Environment {
   #switchOn(name: NodeName): void {
     const node = this.nodes.get(name);
     if (this.timing.bootsAtOnce) return node?.boot();
-    this.queue.after(this.#drawBootMs(), () => void (this.power.isUnplugged(name) || node?.boot()));
+    this.queue.after(this.#drawBootMs(), () => {
+      if (!this.power.isUnplugged(name)) node?.boot();
+    });
   }
 
   #drawBootMs(): number {

@@ -123,22 +123,24 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
       // deadline.
       [
         "settle",
-        async () =>
-          void (await Promise.all([
+        async () => {
+          await Promise.all([
             fencingGateway.settle(),
             executor.run("settle"),
             notifier.current.run("settle"),
-          ])),
+          ]);
+        },
       ],
       [
         "close",
-        async () =>
-          void (await Promise.all([
+        async () => {
+          await Promise.all([
             notifier.current.run("close"),
             executor.run("close"),
             fencingGateway.close(),
             policyEngine.close(),
-          ])),
+          ]);
+        },
       ],
       ["thread", () => thread.terminate()],
       ["membership", () => membership.current.close()],

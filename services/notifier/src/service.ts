@@ -199,7 +199,9 @@ async function startNotifier({
     () => direct.stop(),
     () => watch.close(),
     // Let a pending activation finish, or it would open streams after `pause` has closed them
-    async () => void (await Promise.allSettled([activation])),
+    async () => {
+      await Promise.allSettled([activation]);
+    },
     () => active.pause(),
   );
   const reconciler = reconcileJetStream({

@@ -21,7 +21,9 @@ export async function startPacemaker(
   { toleranceMs, resources }: Site,
 ): Promise<Manager> {
   const first = machines[0]!;
-  const must = async (command: string): Promise<void> => void (await first.must(command));
+  const must = async (command: string): Promise<void> => {
+    await first.must(command);
+  };
   await formPacemaker(machines, { totem: corosyncTimeouts(toleranceMs), startsAtBoot: true });
   const delay = `p property set priority-fencing-delay=${PACEMAKER_RACE_DELAY_S}s`;
   const script = `${machines.length === 2 ? delay : ""}

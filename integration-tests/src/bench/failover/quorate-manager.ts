@@ -11,8 +11,9 @@ export async function startQuorate(
   nodeOptions = "",
 ): Promise<Manager> {
   const machines = [...cluster.machines.values()];
-  const quorate = async (words: string): Promise<void> =>
-    void (await machines[0]!.must(`quorate ${words}`));
+  const quorate = async (words: string): Promise<void> => {
+    await machines[0]!.must(`quorate ${words}`);
+  };
   const initOptions = `--pause-tolerance ${toleranceMs / 1_000}s`;
   await initAndJoin(machines, { initOptions, nodeOptions });
   for (const definition of resources) await quorate(`resource create ${definition}`);

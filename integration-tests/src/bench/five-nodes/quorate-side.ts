@@ -89,7 +89,9 @@ function underTest(): ClusterUnderTest {
     },
     // Switch off the node's PDU outlet. `cluster.crash` would kill the node but leave the outlet
     // on.
-    powerOff: async (node) => void (await cluster.pdu.command(cluster.outletOf(node), OUTLET_OFF)),
+    powerOff: async (node) => {
+      await cluster.pdu.command(cluster.outletOf(node), OUTLET_OFF);
+    },
     powerOn: (node) => cluster.powerOn(node),
   };
 }

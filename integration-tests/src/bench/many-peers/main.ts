@@ -86,7 +86,9 @@ async function lose(name: string): Promise<void> {
     onEvent({ type, node }) {
       if (type === "node.lost" && node === name) reportedMs = performance.now();
     },
-    onError: (error, willRetry) => void (willRetry || process.stderr.write(`${error.message}\n`)),
+    onError: (error, willRetry) => {
+      if (!willRetry) process.stderr.write(`${error.message}\n`);
+    },
   });
   await sleep(LOST_PAUSE_MS);
   const silentMs = performance.now();

@@ -27,7 +27,9 @@ export const fillDisk: Injector = async ({ victim }, work) => {
   try {
     await fill();
     await expect(write(disk)).rejects.toThrow("ENOSPC");
-    await repeatDuring(async (pause) => void (await Promise.all([fill(), pause(REFILL_MS)])), work);
+    await repeatDuring(async (pause) => {
+      await Promise.all([fill(), pause(REFILL_MS)]);
+    }, work);
   } finally {
     await Promise.all([rm(`${ballast}.1`), rm(`${ballast}.2`)]);
   }

@@ -71,7 +71,9 @@ export async function startGuideSite(
         if (step.kind === "command") await reader.run(step.on, adapted(step.command), step.want);
       }
     },
-    setOutlet: async (node, isOn) => void (await pdu.command(Number(node.at(-1)), isOn ? 1 : 2)),
+    setOutlet: async (node, isOn) => {
+      await pdu.command(Number(node.at(-1)), isOn ? 1 : 2);
+    },
   };
 }
 

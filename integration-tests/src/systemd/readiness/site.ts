@@ -60,7 +60,9 @@ export interface Site {
 }
 
 export const SITE_OPTIONS: InitOptions = {
-  prepare: async (machine) => void (await machine.must(PREPARE)),
+  prepare: async (machine) => {
+    await machine.must(PREPARE);
+  },
   commands: [
     ...webGroup(),
     "quorate wait healthy --timeout 4min",

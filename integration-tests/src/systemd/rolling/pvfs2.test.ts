@@ -24,7 +24,9 @@ test.runIf(HAS_MACHINES)("four servers and a spare", { timeout: 2 * LIMIT_MS }, 
   await site.follow("Create the cluster", "Describe the file system", "Start the servers");
   await site.follow("Check that it would fail over", "Patch and reboot");
   const clients = SERVERS.map((at) => startPolling(() => isServing(`10.77.0.10${at}`)));
-  cleanups.push(async () => void (await Promise.all(clients.map((client) => client.stop()))));
+  cleanups.push(async () => {
+    await Promise.all(clients.map((client) => client.stop()));
+  });
   const first = cluster.machine("node1");
   const command = "quorate rolling reboot --hook apt --settle 1s";
   const plan = await first.must(`${command} --dry-run`);

@@ -60,8 +60,12 @@ export async function startWriters(site: UmlMachines): Promise<Writers> {
       systemd-run --quiet records write /mnt/${version}/${version} /run/${version}.journal`);
   }
   return {
-    untilWriting: async () => void (await Promise.all(VERSIONS.map(untilWriting))),
-    verify: async () => void (await Promise.all(VERSIONS.map(verify))),
+    untilWriting: async () => {
+      await Promise.all(VERSIONS.map(untilWriting));
+    },
+    verify: async () => {
+      await Promise.all(VERSIONS.map(verify));
+    },
     report: async () => (await Promise.all(VERSIONS.map(report))).join("; "),
   };
 }

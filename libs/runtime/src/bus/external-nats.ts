@@ -131,7 +131,9 @@ function watchStatus(connection: NatsConnection): StatusWatch {
   return {
     denial: () => reason,
     ended,
-    stop: () => void (isStoppable && (status.stop as () => void)()),
+    stop: () => {
+      if (isStoppable) (status.stop as () => void)();
+    },
   };
 }
 

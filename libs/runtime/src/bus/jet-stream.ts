@@ -251,7 +251,10 @@ async function createOrUpdate(
   try {
     await save(config.num_replicas);
   } catch (error) {
-    if (hasCode(error, NOT_CLUSTERED)) return void (await save(1));
+    if (hasCode(error, NOT_CLUSTERED)) {
+      await save(1);
+      return;
+    }
     if (!hasCode(error, UNPLACED)) throw error;
     // Some servers are unavailable, so use fewer replicas until `addMissingReplicas` succeeds.
     await save(present?.config.num_replicas ?? Math.min(3, config.num_replicas ?? 1));

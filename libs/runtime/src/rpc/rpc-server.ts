@@ -258,7 +258,10 @@ function openSendingEnd<Req, Res>(
       finish();
     },
     fail,
-    onClose: (handler) => void (over ? handler() : handlers.push(handler)),
+    onClose: (handler) => {
+      if (over) handler();
+      else handlers.push(handler);
+    },
   };
 }
 

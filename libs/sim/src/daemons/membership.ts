@@ -66,7 +66,9 @@ export function startMembership({
         accuser.sent(effect.beat, world.queue.nowMs);
         world.sendBeat(name, effect, "membership");
       },
-      report: (report) => void (process.isAlive && onReport(report)),
+      report: (report) => {
+        if (process.isAlive) onReport(report);
+      },
       onTick: () => void records.write("membership"),
       pollSignal: (part) => records.poll(part),
       readRoster: (onRead) => onRead(world.mutated("roster-not-read") ? known : disk.log.roster),

@@ -147,7 +147,10 @@ export class Notifier {
     let isOver = false;
     let end = (): void => {};
     const take = (events: readonly ClusterEvent[]): void => {
-      for (const event of events) this.#process.after(0.2, () => void (isOver || onEvent(event)));
+      for (const event of events)
+        this.#process.after(0.2, () => {
+          if (!isOver) onEvent(event);
+        });
     };
     const open = (): void => {
       if (isOver) return;

@@ -44,7 +44,9 @@ export class Process {
       wallMs: () => time().wallMs,
       after: (delayMs, act) => {
         let isCancelled = false;
-        this.after(delayMs, () => void (isCancelled || act()));
+        this.after(delayMs, () => {
+          if (!isCancelled) act();
+        });
         return () => void (isCancelled = true);
       },
       every: (periodMs, act) => {

@@ -18,8 +18,9 @@ export function injectKernelCrashes(
 ): void {
   const prng = new Prng(seed ^ 0xc4a_54);
   const endMs = world.queue.nowMs + lastsMs;
-  const after = (delayMs: number, act: () => void): void =>
-    void (world.queue.nowMs + delayMs < endMs && world.queue.after(delayMs, act));
+  const after = (delayMs: number, act: () => void): void => {
+    if (world.queue.nowMs + delayMs < endMs) world.queue.after(delayMs, act);
+  };
   const pick = <T>(items: readonly T[]): T => items[prng.below(items.length)]!;
   const pause = (node: SimNode): void => {
     const pausedMs = 100 + prng.below(Math.max(world.pauseToleranceMs - 600, 1_000));

@@ -76,7 +76,9 @@ export function injectLastingFault(
   const target: Target = { world, node, pauseToleranceMs, undos: [], isRepaired: false };
   const { bootId } = node;
   if (FAULTS[fault].endsWithBoot === true)
-    target.undos.push(() => void (node.bootId === bootId && node.powerOff()));
+    target.undos.push(() => {
+      if (node.bootId === bootId) node.powerOff();
+    });
   inject(target, fault);
   return () => repair(target);
 }
@@ -187,7 +189,9 @@ function controlsOf(node: SimNode, program: NodeProgram): Controls {
     return {
       process,
       kill: () => watchdog?.crash(),
-      start: () => void (canStart() && watchdog?.start()),
+      start: () => {
+        if (canStart()) watchdog?.start();
+      },
     };
   }
   return {

@@ -89,7 +89,9 @@ function plugIn({ nodes, queue, prng, timing, power }: World, names: readonly No
     const isSwitchedOff = (): boolean => power.plan.devices.some(({ id }) => power.isOff(id, name));
     node.unplugged = false;
     const bootMs = timing.bootMs.least + prng.below(timing.bootMs.more);
-    queue.after(bootMs, () => void (isSwitchedOff() || node.boot()));
+    queue.after(bootMs, () => {
+      if (!isSwitchedOff()) node.boot();
+    });
   }
 }
 

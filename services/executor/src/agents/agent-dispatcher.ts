@@ -41,13 +41,17 @@ export function createAgentPort({ run: runAgent, log, end }: AgentPortOptions): 
    */
   let marked: MarkedProcesses | null = null;
   const whenGone = (gone: Promise<void>, onGone: () => void): void => {
-    void gone.then(() => void (end.aborted || onGone()));
+    void gone.then(() => {
+      if (!end.aborted) onGone();
+    });
   };
 
   return {
     run(request, { onSpawned, onEnded, onGone }): RunningAgent {
       const run = runAgent(request);
-      void run.pid.then((pid) => void (pid !== null && onSpawned(pid, processStartTime(pid))));
+      void run.pid.then((pid) => {
+        if (pid !== null) onSpawned(pid, processStartTime(pid));
+      });
       void run.ended.then(({ outcome, lingeringGroup, stderr = "", hang = [] }) => {
         logHang(log, request, hang);
         logStderr(log, request, { outcome, stderr }, "agent stderr");

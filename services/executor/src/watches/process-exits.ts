@@ -55,7 +55,9 @@ export class ProcessExits {
   }
 
   #poll(process: Identity, onExit: () => void): () => void {
-    const check = (): void => void (hasExited(process) && onExit());
+    const check = (): void => {
+      if (hasExited(process)) onExit();
+    };
     if (this.#polled.size === 0)
       this.#timer = setInterval(() => this.#polled.forEach((one) => one()), POLL_MS).unref();
     this.#polled.add(check);

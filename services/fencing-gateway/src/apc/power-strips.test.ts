@@ -26,7 +26,10 @@ async function setUp({ names = ["a", "b", "c", "d"], locked, parameters, ...stri
         const number = String(at + 1);
         return { number, name, isOn: !off.has(number), isLocked: number === locked };
       }),
-    turn: (number, on) => void (on ? off.delete(number) : off.add(number)),
+    turn: (number, on) => {
+      if (on) off.delete(number);
+      else off.add(number);
+    },
     ...strip,
   });
   const adapters = createAdapters({ agentDirectories: [] });

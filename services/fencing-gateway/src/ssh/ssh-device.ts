@@ -101,7 +101,9 @@ async function logIn({
   const mustProceed = wantedPower(run.action) !== null || run.servesCommand === true;
   const hostKey = target.hostKey ?? (mustProceed ? null : trusted);
   const withinMs = Math.ceil(run.timeoutMs * LOGIN_SHARE);
-  const onHostKey = (key: string): void => void (learns && hostKeys.record(address, key));
+  const onHostKey = (key: string): void => {
+    if (learns) hostKeys.record(address, key);
+  };
   try {
     return ok(await openTerminal({ ...target, hostKey }, { threads, withinMs, signal, onHostKey }));
   } catch (error) {

@@ -99,7 +99,8 @@ export async function openTerminal(
   function onReply(reply: SshReply): void {
     switch (reply.kind) {
       case "send":
-        return void (socket.writable && socket.write(reply.bytes));
+        if (socket.writable) socket.write(reply.bytes);
+        return;
       case "endSocket":
         return void socket.end();
       case "hostKeyAccepted":
@@ -112,7 +113,8 @@ export async function openTerminal(
       case "shellOpened":
         return resolve();
       case "output":
-        return void (hasShellEnded || shell.push(reply.bytes));
+        if (!hasShellEnded) shell.push(reply.bytes);
+        return;
       case "broken":
         return endShell("the connection failed");
       case "idle":

@@ -72,7 +72,9 @@ parentPort?.on("message", (request: SshRequest) => {
 
 function logIn({ username, password, privateKey, hostKey }: SshLogin): Connection {
   let isOver = false;
-  const reply = (message: SshReply): void => void (isOver || parentPort?.postMessage(message));
+  const reply = (message: SshReply): void => {
+    if (!isOver) parentPort?.postMessage(message);
+  };
   const socket = new Duplex({
     allowHalfOpen: false,
     read() {},

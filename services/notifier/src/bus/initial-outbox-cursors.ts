@@ -63,7 +63,8 @@ export async function startPositions({
   async function keep(recipient: string, position: Position): Promise<void> {
     while (!end.aborted) {
       try {
-        return void (await outbox.commit(recipient, position));
+        await outbox.commit(recipient, position);
+        return;
       } catch {
         // without quorum, delivery continues but commits fail
         await pause(RETRY_MS, undefined, { signal: end }).catch(() => {});

@@ -22,7 +22,9 @@ async function readFrom(from: EventPosition): Promise<readonly string[]> {
   await node.client.followEvents({
     live: false,
     from,
-    onEvent: ({ type }) => void (type === "test.note" && seen.push(type)),
+    onEvent: ({ type }) => {
+      if (type === "test.note") seen.push(type);
+    },
     onGap: () => void seen.push("gap"),
     onError: ({ code }) => void seen.push(code),
   }).ended;

@@ -64,7 +64,9 @@ async function byOfLastChange(client: QuorateClient): Promise<unknown> {
   const found: unknown[] = [];
   const stream = client.followEvents({
     live: false,
-    onEvent: ({ type, data }) => void (type === "cib.changed" && found.push(data["by"])),
+    onEvent: ({ type, data }) => {
+      if (type === "cib.changed") found.push(data["by"]);
+    },
     onError: (error) => void found.push(error.code),
   });
   await stream.ended;

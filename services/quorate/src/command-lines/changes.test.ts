@@ -404,7 +404,9 @@ describe("resource move", () => {
 
   test("keeps the constraint after Ctrl-C, and says so", async () => {
     isStuck = true;
-    onPoll = () => void (calls.length > 0 && interrupt());
+    onPoll = () => {
+      if (calls.length > 0) interrupt();
+    };
     expect(await run("resource move server0 node3")).toBe(130);
     expect(errors).toMatch(/may still be moving to node3.*until 15:05.*resource clear server0/s);
     expect(left()).toStrictEqual(["cli-prefer-server0 1"]);

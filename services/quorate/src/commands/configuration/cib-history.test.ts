@@ -13,7 +13,9 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 
 // The first lookup of an agent's private parameters may take too long on a busy machine
-beforeAll(async () => void (await cluster.cib("observer")));
+beforeAll(async () => {
+  await cluster.cib("observer");
+});
 
 async function setPair(id: string, value: string): Promise<string> {
   const xml = `<nvpair id="${id}" value="${value}"/>`;
@@ -148,7 +150,9 @@ test("following from now skips the stored events", async () => {
   const stream = cluster.client("observer").followEvents({
     from: "now",
     live: true,
-    onEvent: ({ type, data }) => void (type === "cib.changed" && seen.push(data["changes"]!)),
+    onEvent: ({ type, data }) => {
+      if (type === "cib.changed") seen.push(data["changes"]!);
+    },
     onError: ({ message }) => void seen.push(message),
   });
   let port = 1_000;

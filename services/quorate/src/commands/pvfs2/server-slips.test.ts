@@ -118,7 +118,9 @@ async function makeServer({ directory, parent }: { directory: string; parent: st
       ? "ok"
       : `${code} ${stderr.match(/(?<=ocf-exit-reason:).*/g)?.join("\n") ?? ""}`.trim();
   }
-  onTestFinished(async () => void (await run("stop")));
+  onTestFinished(async () => {
+    await run("stop");
+  });
   return { id, space, fsconfig, parameters, group, loaded, run };
 }
 

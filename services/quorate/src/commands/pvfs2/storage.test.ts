@@ -57,7 +57,9 @@ async function makeServer() {
     expect(stderr, "a warning of Perl").not.toMatch(/ line \d+/);
     return code === 0 ? "ok" : `${code} ${/ocf-exit-reason:(.*)/.exec(stderr)?.[1] ?? stderr}`;
   }
-  onTestFinished(async () => void (await run("stop")));
+  onTestFinished(async () => {
+    await run("stop");
+  });
   const cycle = async (): Promise<void> =>
     expect([await run("start"), await run("stop")]).toEqual(["ok", "ok"]);
   return { id, disk, run, cycle };

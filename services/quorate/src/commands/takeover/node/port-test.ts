@@ -20,7 +20,9 @@ const [QUESTION, ANSWER] = ["quorate takeover?", "quorate takeover!"];
  */
 export async function answerOn(endpoints: readonly Endpoint[]): Promise<() => Promise<void>> {
   const closers = await Promise.all(endpoints.map(answer));
-  return async () => void (await Promise.all(closers.map((close) => close())));
+  return async () => {
+    await Promise.all(closers.map((close) => close()));
+  };
 }
 
 /** Returns the endpoints that do not answer. */
