@@ -30,12 +30,23 @@ find_node() {
   above=$home
   while [ -n "$above" ]; do
     for node in "$above"/node_modules/node-linux-*/bin/node; do
-      [ -x "$node" ] && return
+      [ -x "$node" ] && require_libatomic && return
     done
     above=${above%/*}
   done
   node=$(command -v node) && [ "$("$node" -p 'parseInt(process.versions.node)')" -ge 26 ] && return
   echo "quorate: Node.js 26 or later is needed. The npm package brings its own for Linux on x64 and arm64, unless it was installed with --omit=optional." >&2
+  exit 1
+}
+
+# Exits with a remedy if `node` cannot start for lack of libatomic, which minimal systems omit.
+# Starts a process only if the library is in none of the usual places.
+require_libatomic() {
+  for library in /usr/lib64/libatomic.so.1 /usr/lib/*-linux-gnu/libatomic.so.1; do
+    [ ! -e "$library" ] || return 0
+  done
+  case $("$node" --version 2>&1) in *libatomic*) ;; *) return 0 ;; esac
+  echo "quorate: Node.js needs libatomic.so.1. Install the package libatomic1 (Debian, SUSE) or libatomic (RHEL)." >&2
   exit 1
 }
 

@@ -76,6 +76,16 @@ export function installDependencies() {
   const skipped = skippedPackages(lock);
   if (skipped.length > 0) npm(["install", "--no-save", ...skipped]);
   linkNode();
+  requireNodeStarts();
+}
+
+/** Fails with a remedy if the project's own Node lacks a library, as on a minimal Debian. */
+function requireNodeStarts() {
+  const { status, stderr, error } = spawnSync(nodeBinary, ["--version"], { encoding: "utf8" });
+  if (status === 0) return;
+  const reason = error?.message ?? stderr.trim();
+  const remedy = reason.includes("libatomic") ? "\nOn Debian: apt install libatomic1" : "";
+  fail(`the project's own Node does not start: ${reason}${remedy}`);
 }
 
 /**
@@ -119,7 +129,7 @@ export function linkNode() {
   const target = join(projectDir, "node_modules", `node-linux-${process.arch}`, "bin", "node");
   if (!existsSync(target))
     fail(
-      `Node 24 for ${process.platform} on ${process.arch} was not installed; the project runs on Linux, on x64 and arm64`,
+      `Node 26 for ${process.platform} on ${process.arch} was not installed; the project runs on Linux, on x64 and arm64`,
     );
   mkdirSync(bin, { recursive: true });
   rmSync(nodeBinary, { force: true }); // a dangling link may exist

@@ -18,8 +18,8 @@ jobs:
       # Tests wait for killed processes to disappear, so process 1 must reap orphans
       options: --init
     steps:
-      - name: Install git and npm
-        run: apt-get update && apt-get install -y git npm procps
+      - name: Install git, npm and what Node.js 26 needs
+        run: apt-get update && apt-get install -y git npm libatomic1 procps
       - uses: actions/checkout@v4
         with:
           persist-credentials: false

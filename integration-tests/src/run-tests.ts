@@ -1,5 +1,5 @@
 /**
- * Runs the integration tests (Node 24): `node --conditions=@quorate/source
+ * Runs the integration tests (Node 26): `node --conditions=@quorate/source
  * integration-tests/src/run-tests.ts [FILTER…] [VITEST OPTION…]`.
  *
  * As root, and with the necessary tools, machines are namespaces, and the whole run has private

@@ -1,6 +1,6 @@
 // A rolldown plug-in that takes only the imported names from Node.js's built-in modules.
 // `import` evaluates every export, and thereby loads parts that are meant to load on demand, such
-// as Web Crypto and the WebSocket client. The output needs Node.js 22 or later.
+// as Web Crypto and the WebSocket client. The output does not run on Node.js 18.
 const PREFIX = "\0builtin:";
 
 /** @returns {import("rolldown").Plugin} */

@@ -1,4 +1,4 @@
-/** Builds and caches a minimal Debian root with only Debian's `npm` and `git` added. */
+/** Builds and caches a minimal Debian root with only the packages that README.md names. */
 import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
@@ -13,7 +13,7 @@ import { shareNetwork } from "./network.ts";
  * The packages to add. Their names are part of the archive's name, so changing the list triggers a
  * rebuild.
  */
-const PACKAGES = ["npm", "git"];
+const PACKAGES = ["npm", "git", "libatomic1"];
 
 /**
  * Returns the path of the root's archive, and builds it on first use. The archive is kept outside
@@ -26,7 +26,7 @@ export async function debianRoot(): Promise<string> {
   if (existsSync(archive)) return archive;
   const minimal = await cachedMinimalDebian(release);
   process.stdout.write(
-    `Building Debian ${release.version} with ${PACKAGES.join(" and ")} (${archive}) ...\n`,
+    `Building Debian ${release.version} with ${PACKAGES.join(", ")} (${archive}) ...\n`,
   );
   const root = mkdtempSync(join(tmpdir(), "quorate-debian-"));
   try {

@@ -10,7 +10,7 @@ export interface Toolchain {
   readonly cxx: string;
   /** The directory with glibc 2.28 and its loader. */
   readonly glibc: string;
-  /** The directory with the libstdc++ and libgcc of GCC 8.5. */
+  /** The directory with the libstdc++, libgcc and libatomic of GCC 8.5. */
   readonly gccLibraries: string;
 }
 

@@ -18,6 +18,7 @@ const SERVER = [
 ];
 /** For the guides, and for the cluster of the tests: an address, a disk, a web server. */
 const FOR_CLUSTER = [
+  "libatomic1",
   "nats-server",
   "resource-agents",
   "psmisc",

@@ -10,7 +10,10 @@ import type { PackageManager } from "./fresh-image.ts";
 
 const APT = "apt-get -qqy -o Dpkg::Use-Pty=0";
 const SERVER = "systemd-sysv dbus ifupdown iproute2 procps kmod ca-certificates";
-const MIRRORED = "resource-agents psmisc e2fsprogs nginx-light haproxy curl unattended-upgrades";
+/** rpm cannot install Debian's libatomic1, so the imitated distribution only claims to have it. */
+const FOR_RPM = "rpm dnf zypper curl libatomic1";
+const MIRRORED =
+  "libatomic1 resource-agents psmisc e2fsprogs nginx-light haproxy curl unattended-upgrades";
 
 const { manager, place } = JSON.parse(process.argv[2] ?? "") as {
   manager: PackageManager;
@@ -25,7 +28,7 @@ await once(place, `a Debian for ${manager}, without Node.js`, async (root) => {
   typeInto(
     root,
     `apt-get -qq update
-${APT} --no-install-recommends install ${SERVER} ${manager === "dnf" ? "rpm dnf zypper curl" : ""}
+${APT} --no-install-recommends install ${SERVER} ${manager === "dnf" ? FOR_RPM : ""}
 apt-get clean
 rm -f /etc/machine-id`,
   );

@@ -44,7 +44,7 @@ export async function imitate(
 }
 
 function isNeededLibrary(name: string): boolean {
-  return /^(ld-linux.*|lib(c|m|dl|rt|pthread|resolv|nss_files|nss_dns|stdc\+\+|gcc_s))\.so\.\d$/.test(
+  return /^(ld-linux.*|lib(c|m|dl|rt|pthread|resolv|nss_files|nss_dns|stdc\+\+|gcc_s|atomic))\.so\.\d$/.test(
     name,
   );
 }

@@ -7,7 +7,8 @@ import { run, typeInto } from "../../systemd/machines/image-shell.ts";
 
 const SYSTEM =
   "systemd-sysv udev dbus kmod netbase ifupdown iproute2 procps openssh-server curl python3";
-const CLUSTER = "resource-agents fence-agents sbd psmisc iputils-arping iputils-ping nginx-light";
+const CLUSTER =
+  "libatomic1 resource-agents fence-agents sbd psmisc iputils-arping iputils-ping nginx-light";
 const STORAGE = "e2fsprogs xfsprogs fuse3 lvm2 drbd-utils nfs-common";
 const SAN = "open-iscsi multipath-tools targetcli-fb sg3-utils";
 /** Only downloaded: the installation starts daemons, and a recipe must cope with those. */

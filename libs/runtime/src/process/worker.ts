@@ -16,7 +16,7 @@ export interface WorkerExit {
 
 /**
  * Starts the module at `url` in a thread. Threads inherit type stripping, so a `.ts` URL works
- * under Node 24. An uncaught exception in the thread is reported once, through `onExit`.
+ * under Node 26. An uncaught exception in the thread is reported once, through `onExit`.
  */
 export function startWorker<Request, Reply>(options: {
   url: URL;
