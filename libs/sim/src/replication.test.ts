@@ -64,7 +64,8 @@ test("a copy without a login is not checked, and holds nothing", () => {
   faults.set(standby, "no-login");
   site.run(20_000);
   expect(verdicts()).toEqual(["ok"]);
-  expect(conditionsOn(primary)).toMatchObject([{ reason: "unchecked", node: standby }]);
+  const conditions = conditionsOn(primary).filter(({ kind }) => kind === "replication");
+  expect(conditions).toMatchObject([{ reason: "unchecked", node: standby }]);
   reboot();
   site.need("the drain", () => run()?.turn?.isDrained === true);
 });

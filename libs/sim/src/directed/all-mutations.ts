@@ -5,6 +5,7 @@ import { CRASH_MUTATIONS } from "./crash-mutations.ts";
 import { DEVICE_MUTATIONS } from "./device-mutations.ts";
 import type { DirectedMutation } from "./directed-mutation.ts";
 import { PAUSE_MUTATIONS } from "./pause-mutations.ts";
+import { RARE_MUTATIONS } from "./rare-mutations.ts";
 import { RESET_MUTATIONS } from "./reset-mutations.ts";
 import { RESTART_MUTATIONS } from "./restart-mutations.ts";
 import { SBD_MUTATIONS } from "./sbd-mutations.ts";
@@ -24,4 +25,5 @@ export const DIRECTED_MUTATIONS: readonly DirectedMutation[] = [
   ...DEVICE_MUTATIONS,
   ...CHECKER_MUTATIONS,
   ...COINCIDENCE_MUTATIONS,
+  ...RARE_MUTATIONS,
 ];

@@ -1,6 +1,7 @@
 /**
- * Tries the directed mutations of pauses, recoveries, resets, devices and coincidences, and those
- * that make a node with SBD count as off while it runs. `npm run sim -- --directed` tries all.
+ * Tries the directed mutations of pauses, recoveries, resets, devices and coincidences, those that
+ * have no seed, and those that make a node with SBD count as off while it runs.
+ * `npm run sim -- --directed` tries all.
  */
 import { expect, test } from "vitest";
 import { DIRECTED_MUTATIONS } from "./all-mutations.ts";
@@ -8,6 +9,7 @@ import { COINCIDENCE_MUTATIONS } from "./coincidence-mutations.ts";
 import { DEVICE_MUTATIONS } from "./device-mutations.ts";
 import { STILL_RUNS, tryDirectedMutation } from "./directed-mutation.ts";
 import { PAUSE_MUTATIONS } from "./pause-mutations.ts";
+import { RARE_MUTATIONS } from "./rare-mutations.ts";
 import { RESET_MUTATIONS } from "./reset-mutations.ts";
 
 const UNSAFE_SBD = DIRECTED_MUTATIONS.filter(
@@ -20,6 +22,7 @@ test.each([
     ...RESET_MUTATIONS,
     ...DEVICE_MUTATIONS,
     ...COINCIDENCE_MUTATIONS,
+    ...RARE_MUTATIONS,
     ...UNSAFE_SBD,
   ]),
 ])("$name: its scenario fails as expected, and passes without the mutation", (mutation) => {

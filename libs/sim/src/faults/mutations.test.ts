@@ -4,6 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { RARE_MUTATIONS } from "../directed/rare-mutations.ts";
 import { runScenario } from "../scenario.ts";
 import { scenarioFor } from "./find-mutation.ts";
 import { MUTATIONS } from "./mutation.ts";
@@ -12,8 +13,7 @@ const FOUND = [
   { mutation: "vote-not-synced", seed: 5, want: /^invariant 1: n\d voted for n\d and for n\d in/ },
   {
     mutation: "stale-term-obeyed",
-    seed: 3,
-    timingSeed: 2,
+    seed: 2,
     want: /^invariant 4: .* claimed is term \d+ view/,
   },
   {
@@ -39,13 +39,11 @@ const FOUND = [
   },
   {
     mutation: "fenced-is-off",
-    seed: 3,
-    timingSeed: 3,
+    seed: 11,
     want: /^invariant 3: n\d survived its fencing/,
   },
   { mutation: "start-before-claim", seed: 1, want: /^invariant 4: .* claimed is term 0 view 0/ },
   { mutation: "view-by-minority", seed: 12, want: /^view by minority: n\d was declared lost on/ },
-  { mutation: "transition-first", seed: 55, want: /^invariant 9: n\d was lost, and not fenced/ },
   { mutation: "voters-from-list", seed: 279, want: /^invariant 1: n\d and n\d both lead term/ },
   { mutation: "any-store-votes", seed: 52, want: /^invariant 7: no convergence: / },
   { mutation: "old-store-votes", seed: 49, want: /^invariant 1: n\d leads term \d+ by/ },
@@ -137,11 +135,6 @@ const FOUND = [
     want: /^invariant 10: off of n\d while a power check/,
   },
   {
-    mutation: "command-waits-in-pause",
-    seed: 71,
-    want: /^invariant 10: start of .* into its pause/,
-  },
-  {
     mutation: "order-waits-in-pause",
     seed: 21,
     want: /^invariant 10: n\d gets an order .* into its pause/,
@@ -167,25 +160,7 @@ const FOUND = [
     seed: 1,
     want: /^invariant 7: .* within pause-tolerance/,
   },
-  {
-    mutation: "lease-needs-leader",
-    seed: 393006156,
-    timingSeed: 96,
-    want: /^invariant 8: the watchdog of n3/,
-  },
-  {
-    mutation: "lease-without-majority",
-    seed: 6,
-    timingSeed: 2,
-    want: /^invariant 3: .* succeeded, but it still runs/,
-  },
   { mutation: "ticks-pile-up", seed: 1, want: /^unbounded queue: \d+ ticks waited on n\d/ },
-  {
-    mutation: "expiry-erases-renewal",
-    seed: 399410636,
-    timingSeed: 106,
-    want: /^invariant 10: .* announced pause/,
-  },
   {
     mutation: "successor-not-awaited",
     seed: 399433318,
@@ -204,20 +179,8 @@ const FOUND = [
   { mutation: "sbd-lease-not-awaited", seed: 2184, want: /^invariant 3: .* but it still runs/ },
   { mutation: "sbd-watch-not-announced", seed: 380, want: /^invariant 3: .* but it still runs/ },
   { mutation: "sbd-failed-write-counts", seed: 794, want: /^invariant 3: .* but it still runs/ },
-  {
-    mutation: "sbd-message-not-rechecked",
-    seed: 158,
-    timingSeed: 3,
-    want: /^invariant 3: .* but it still runs/,
-  },
   { mutation: "sbd-copy-trusted", seed: 4591, want: /^invariant 3: .* but it still runs/ },
   { mutation: "sbd-one-write-is-enough", seed: 54, want: /^invariant 3: .* but it still runs/ },
-  {
-    mutation: "sbd-one-read-is-enough",
-    seed: 1780,
-    timingSeed: 8,
-    want: /^invariant 3: .* but it still runs/,
-  },
   { mutation: "sbd-read-never-expires", seed: 301, want: /^invariant 3: .* but it still runs/ },
   { mutation: "sbd-message-ignored", seed: 380, want: /^invariant 3: .* but it still runs/ },
   { mutation: "sbd-stop-disarms", seed: 50, want: /^invariant 3: .* but it still runs/ },
@@ -278,19 +241,19 @@ const FOUND = [
   { mutation: "unapplied-entries-ignored", seed: 27, want: /^invariant 12: n\d should survive/ },
   { mutation: "leads-while-fencing", seed: 1, want: /^invariant 12: .* and still leads/ },
   { mutation: "mark-not-cleared", seed: 1, want: /^invariant 12: n\d should survive/ },
-  { mutation: "delay-runs-in-outage", seed: 20, want: /^invariant 12: n\d should survive/ },
   { mutation: "no-time-to-retry", seed: 16, want: /^invariant 12: n\d should survive/ },
   { mutation: "old-result-counts", seed: 46, want: /^invariant 3: .* but it still runs/ },
   { mutation: "distrust-not-stored", seed: 3, want: /^invariant 3: .* but it still runs/ },
   {
     mutation: "unprobed-is-stopped",
     ...stored("cleanup-of-slow-primary"),
+    seed: 1,
     want: /^site: one promotion too many/,
   },
   { mutation: "stops-before-probes", seed: 99, want: /^site: harmless commands caused/ },
   { mutation: "rejoin-not-probed", seed: 402, want: /: colocation: db3 is started on/ },
   { mutation: "cleanup-erases-state", seed: 37, want: /^site: one copy too many/ },
-  { mutation: "deletion-unordered", seed: 9, want: /^site: under a user/ },
+  { mutation: "deletion-unordered", seed: 4, want: /^site: under a user/ },
   { mutation: "grants-ignored", seed: 45, want: /^site: one copy too many/ },
   { mutation: "copies-unchecked", seed: 1, want: /^site: one (copy|promotion) too many/ },
   { mutation: "users-unchecked", seed: 4, want: /^site: under a user/ },
@@ -300,7 +263,6 @@ const FOUND = [
   { mutation: "former-holder-not-stopped", seed: 29, want: /before the stop of its former holder/ },
   { mutation: "spare-stop-fences", seed: 142, want: /^site: a healthy node .*, a spare$/ },
   { mutation: "possible-copy-wins", seed: 42, want: /^site: the end of a maintenance caused/ },
-  { mutation: "removal-unchecked", seed: 83, want: /^site: one promotion too many/ },
   { mutation: "stopped-node-fenced", seed: 37, want: /^site: a healthy node is switched off/ },
   { mutation: "typo-fences", seed: 67, want: /^site: a healthy node .* after the rejected stop/ },
   { mutation: "untying-forgotten", seed: 53, want: /^site: under a former user/ },
@@ -318,8 +280,10 @@ function stored(name: string) {
   return { seed, site };
 }
 
-test("every mutation has a seed here", () => {
-  expect(FOUND.map(({ mutation }) => mutation)).toEqual(MUTATIONS);
+test("every mutation has a seed here, or a directed scenario", () => {
+  const directed = new Set(RARE_MUTATIONS.map(({ name }) => name));
+  const others = MUTATIONS.filter((name) => !directed.has(name));
+  expect(FOUND.map(({ mutation }) => mutation)).toEqual(others);
 });
 
 /**
