@@ -94,7 +94,7 @@ describe.runIf(hasOpenssl)("mutual TLS", () => {
   const files = ours as TlsFiles;
   const strange = { ...(theirs as TlsFiles), caFile: files?.caFile ?? "" };
 
-  test("rpc: accepts our certificate, and rejects a missing or foreign one", async () => {
+  test("rpc: accepts our certificate, but no missing or foreign one, or another address", async () => {
     const text = (value: string): Buffer => Buffer.from(value);
     const definition: ServiceDefinition = {
       ask: {
@@ -111,21 +111,23 @@ describe.runIf(hasOpenssl)("mutual TLS", () => {
       ...args: ConstructorParameters<typeof Client>
     ) => Client & { ask: UnaryMethod<string, string> };
     const server = await serveRpc({
-      addresses: ["127.0.0.1:0"],
+      addresses: ["127.0.0.1:0", "127.0.0.2:0"],
       services: [{ definition, implementation: { ask: rpcHandler((request: string) => request) } }],
       tls: files,
       log: silentLogger,
     });
     const outcomes: string[] = [];
-    for (const tls of [files, undefined, strange]) {
-      const client = createRpcClient(TestClient, server.addresses[0] ?? "", tls && read(tls));
+    // The certificate names only the first address
+    const [named, unnamed] = server.addresses;
+    for (const [address, tls] of [[named, files], [named], [named, strange], [unnamed, files]]) {
+      const client = createRpcClient(TestClient, address, tls && read(tls));
       outcomes.push(
         await unaryCall(client, "ask", "hi", 60_000).catch((error: { code: string }) => error.code),
       );
       client.close();
     }
     await server.close(0);
-    expect(outcomes).toEqual(["hi", "QUORATE_DISCONNECTED", "QUORATE_DISCONNECTED"]);
+    expect(outcomes).toEqual(["hi", ...Array(3).fill("QUORATE_DISCONNECTED")]);
   });
 
   test("bus: servers and clients connect with our certificate, but not with a missing or foreign one", async () => {

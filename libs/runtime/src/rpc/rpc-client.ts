@@ -1,4 +1,6 @@
 /** gRPC client helpers: unary calls, and streams that reconnect indefinitely. */
+import { isIP } from "node:net";
+import { checkServerIdentity } from "node:tls";
 import {
   type ChannelCredentials,
   type ChannelOptions,
@@ -62,7 +64,7 @@ export function createRpcClient<C>(
   proof?: RpcProof,
 ): C {
   const interceptors = proof === undefined ? {} : { interceptors: [proofInterceptor(proof)] };
-  const options = { ...optionsFor(tls), ...interceptors };
+  const options = { ...optionsFor(address, tls), ...interceptors };
   return new ClientConstructor(address, channelCredentials(address, tls), options);
 }
 
@@ -72,14 +74,22 @@ export function createUnsharedRpcClient<C>(
   address: string,
   tls?: RpcCertificates,
 ): C {
-  const options = { ...optionsFor(tls), "grpc.use_local_subchannel_pool": 1 };
+  const options = { ...optionsFor(address, tls), "grpc.use_local_subchannel_pool": 1 };
   return new ClientConstructor(address, channelCredentials(address, tls), options);
 }
 
-function optionsFor(tls?: RpcCertificates): ChannelOptions {
-  // TLS does not allow an IP address as the server name, but grpc-js would send one.
-  const named = tls?.isAnyName === true ? { "grpc.ssl_target_name_override": "quorate" } : {};
+function optionsFor(address: string, tls?: RpcCertificates): ChannelOptions {
+  // Node.js refuses an IP address as the server name, but grpc-js would pass one.
+  const isNameless = tls !== undefined && (tls.isAnyName === true || ipOf(address) !== null);
+  const named = isNameless ? { "grpc.ssl_target_name_override": "quorate" } : {};
   return { ...rpcChannelOptions, ...named };
+}
+
+/** Returns the IP address of a gRPC target, or null if the target has a host name. */
+function ipOf(address: string): string | null {
+  const host = address.replace(/^(dns|ipv4|ipv6):(\/\/[^/]*\/)?/, "");
+  const [, bracketed, beforePort] = /^\[(.*)\](?::\d+)?$|^(.*):\d+$/.exec(host) ?? [];
+  return [host, bracketed ?? beforePort ?? ""].find((text) => isIP(text) !== 0) ?? null;
 }
 
 /** Creates a client with which a service calls another service of its node, on a Unix socket. */
@@ -95,8 +105,11 @@ function channelCredentials(address: string, tls?: RpcCertificates): ChannelCred
   if (tls === undefined || address.startsWith("unix:")) return credentials.createInsecure();
   const { ca, key, certificate, isAnyName = false } = tls;
   const own = [key, certificate].map((file) => (file === undefined ? null : Buffer.from(file)));
-  const check = isAnyName ? { checkServerIdentity: () => undefined } : {};
-  return credentials.createSsl(Buffer.from(ca), own[0], own[1], check);
+  const ip = ipOf(address);
+  return credentials.createSsl(Buffer.from(ca), own[0], own[1], {
+    checkServerIdentity: (name, peer) =>
+      isAnyName ? undefined : checkServerIdentity(ip ?? name, peer),
+  });
 }
 
 /** A method of a generated client. */
