@@ -260,28 +260,11 @@ describe("five nodes", () => {
     );
   });
 
-  test("a service's progress reaches the peers, and an unknown service is rejected", async () => {
+  test("a service's progress reaches the peers until it exits, and an unknown one is rejected", async () => {
     expect(nodes[1]!.peer("n1")?.progress).toEqual({
       policyEngineAgeMs: null,
       executorAgeMs: null,
     });
-    await unaryCall(
-      nodes[0]!.client,
-      "reportProgress",
-      { part: partToProto("executor"), diskWaitMs: 0 },
-      WITHIN_MS,
-    );
-    await until(
-      () => nodes.slice(1).every((node) => node.peer("n1")?.progress?.executorAgeMs != null),
-      "an age",
-    );
-    await expect(
-      unaryCall(nodes[0]!.client, "reportProgress", { part: 9 as never, diskWaitMs: 0 }, WITHIN_MS),
-    ).rejects.toMatchObject({ code: "QUORATE_WIRE_INVALID" });
-    await unaryCall(nodes[0]!.client, "seed", { members: NAMES }, WITHIN_MS);
-  });
-
-  test("a service that has exited is reported as absent, not as hung", async () => {
     const part = partToProto("executor");
     const executor = nodes[0]!.client.watch({ signIntervalMs: 0, part });
     executor.on("error", () => undefined); // the stream is cancelled below
@@ -291,6 +274,10 @@ describe("five nodes", () => {
     await until(() => nodes.slice(1).every((node) => typeof age(node) === "number"), "an age");
     executor.cancel();
     await until(() => nodes.slice(1).every((node) => age(node) === null), "no age");
+    await expect(
+      unaryCall(nodes[0]!.client, "reportProgress", { part: 9 as never, diskWaitMs: 0 }, WITHIN_MS),
+    ).rejects.toMatchObject({ code: "QUORATE_WIRE_INVALID" });
+    await unaryCall(nodes[0]!.client, "seed", { members: NAMES }, WITHIN_MS);
   });
 
   test("packets without the key are dropped, counted and logged, and change nothing", async () => {

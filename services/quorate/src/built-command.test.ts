@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { emptyCib, serializeCib } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import { type RpcServer, createLogger, rpcHandler, serveRpc } from "@quorate/runtime";
-import { CibServiceService, PolicyServiceService } from "@quorate/wire";
+import { CibServiceService, InspectServiceService, PolicyServiceService } from "@quorate/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 const PROGRAM = join(import.meta.dirname, "..", "dist", "quorate.js");
@@ -31,14 +31,16 @@ beforeAll(async () => {
     apply: failing(new QuorateError("QUORATE_CIB_STALE", "the document is older")),
     verify: failing(new QuorateError("QUORATE_OVERLOADED", "full")),
   };
+  const notFound = failing(new QuorateError("QUORATE_NOT_FOUND", "no resource nosuch"));
   const policy = {
     status: rpcHandler(() => new Promise<never>(() => {}), log), // never answers
-    why: failing(new QuorateError("QUORATE_NOT_FOUND", "no resource nosuch")),
+    why: notFound,
     cleanup: rpcHandler(() => Promise.reject(new TypeError("a defect of the server")), log),
   };
   const services = [
     { definition: CibServiceService, implementation: cib },
     { definition: PolicyServiceService, implementation: policy },
+    { definition: InspectServiceService, implementation: { explain: notFound } },
   ];
   server = await serveRpc({
     addresses: [`unix:${join(directory, "s")}`],
@@ -132,7 +134,7 @@ test("acts as a Pacemaker tool when invoked through a symlink of that name", asy
 });
 
 test("why exits with 105 for a resource that neither the CIB nor the history has", async () => {
-  const errors = expect.stringMatching(/^quorate: .*nosuch.*\n\(QUORATE_NOT_FOUND\)\n$/);
+  const errors = expect.stringMatching(/^quorate: .*nosuch\n.*list.*\n\(QUORATE_NOT_FOUND\)\n$/);
   expect(await quorate(["why", "nosuch"])).toMatchObject({ exit: 105, errors });
 });
 

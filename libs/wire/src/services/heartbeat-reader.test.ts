@@ -36,9 +36,9 @@ test("the cache never changes the result of decoding a heartbeat", async () => {
   );
 });
 
-test("unchanged lists are not decoded again", () => {
+test("unchanged lists are not decoded again", async () => {
   const reader = new HeartbeatReader();
-  const [beat] = fc.sample(beats, 1);
+  const [beat] = await fc.sample(beats, 1);
   const lively = { ...beat!, hears: ["node1"], sequence: 1 };
   const first = reader.read(encodeHeartbeat(lively));
   const second = reader.read(encodeHeartbeat({ ...lively, sequence: 2, link: "other" }));
