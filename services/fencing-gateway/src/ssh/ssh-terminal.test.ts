@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
 import { EventEmitter, once } from "node:events";
 import { createRequire } from "node:module";
@@ -14,9 +15,23 @@ interface Ssh2 {
 
 const ssh2 = createRequire(import.meta.url)("ssh2") as Ssh2;
 
+const OLD_HOST_KEYS = [
+  generateKeyPairSync("rsa", { modulusLength: 1024 }).privateKey.export({
+    type: "pkcs1",
+    format: "pem",
+  }),
+  dsaKey(),
+];
+
+/** Node.js exports DSA keys only in a form that ssh2 does not read, so OpenSSL converts it. */
+function dsaKey(): Buffer {
+  const { privateKey } = generateKeyPairSync("dsa", { modulusLength: 1024, divisorLength: 160 });
+  const input = privateKey.export({ type: "pkcs8", format: "pem" });
+  return execFileSync("openssl", ["pkey", "-traditional"], { input, timeout: 10_000 });
+}
+
 /** Starts a server that accepts any login. */
 async function serve(onClient: (client: EventEmitter) => void, options: object = {}) {
-  // Generate the key with Node, because ssh2 cannot parse some of the keys that it generates
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
   const hostKeys = [privateKey.export({ type: "sec1", format: "pem" }).toString()];
   const server = new ssh2.Server({ hostKeys, ...options }, (client) => {
@@ -75,6 +90,24 @@ test("a fixed group is preferred to a group exchange", async () => {
   );
   await open();
   expect(chosen).toEqual(["diffie-hellman-group14-sha1"]);
+});
+
+// The library's server has no group exchange
+test.each([
+  { kex: ["diffie-hellman-group14-sha1"] },
+  { kex: ["diffie-hellman-group1-sha1"] },
+  { serverHostKey: ["ssh-rsa"] },
+  { serverHostKey: ["ssh-dss"] },
+  { cipher: ["aes128-cbc"] },
+  { cipher: ["aes256-cbc"] },
+  { cipher: ["3des-cbc"] },
+  { cipher: ["aes128-ctr"], hmac: ["hmac-sha1"] },
+  { cipher: ["aes128-ctr"], hmac: ["hmac-md5"] },
+])("logs in to an old device that offers only %j", async (algorithms) => {
+  const { open } = await serve(withShell, { algorithms, hostKeys: OLD_HOST_KEYS });
+  const terminal = await open();
+  expect(await terminal.read((screen) => screen.endsWith(">"))).toBe("apc>");
+  terminal.close();
 });
 
 test("each connection has a thread, which starts on demand and ends when idle", async () => {

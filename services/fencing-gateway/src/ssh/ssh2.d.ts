@@ -1,5 +1,5 @@
 /**
- * Types for the parts of ssh2 that we use; the package ships none. Source: README.md of ssh2 1.17.
+ * Types for the parts of ssh2 that we use; the package ships none. Source: README.md of ssh2 2.0.
  */
 declare module "ssh2" {
   import type { Duplex } from "node:stream";
