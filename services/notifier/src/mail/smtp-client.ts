@@ -38,10 +38,17 @@ export interface SmtpOptions extends Pick<SinkContext, "readSecret"> {
   readonly limits?: SmtpLimits;
 }
 
-/** Returns the distinct envelope addresses. */
+/** Returns the distinct envelope addresses. An invalid entry is kept, so that it gets reported. */
 export function mailboxesOf(to: readonly string[]): readonly string[] {
-  const mailboxes = new MimeNode("text/plain").setEnvelope({ to: [...to] }).getEnvelope().to;
-  return mailboxes.length > 0 ? mailboxes : to;
+  return [...new Set([...envelopeOf(to), ...to.filter(isInvalid)])];
+}
+
+function envelopeOf(to: readonly string[]): readonly string[] {
+  return new MimeNode("text/plain").setEnvelope({ to: [...to] }).getEnvelope().to;
+}
+
+function isInvalid(address: string): boolean {
+  return envelopeOf([address]).length === 0;
 }
 
 /** Sends the mail and returns the outcome for each mailbox. Never rejects. */
@@ -63,6 +70,7 @@ export async function sendBySmtp(
     failure = error;
   }
   const outcomeFor = (mailbox: string): DeliveryOutcome => {
+    if (isInvalid(mailbox)) return { kind: "misconfigured", reason: "the mail address is invalid" };
     const error = refused.find(({ recipient }) => recipient === mailbox) ?? failure;
     if (error === null) return { kind: "delivered" };
     return outcomeOf(error, { smtp: options.smtp, password });

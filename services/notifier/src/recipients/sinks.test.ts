@@ -269,6 +269,14 @@ test("mail: sends one mail to several addresses and reports an outcome for each"
   expect([...named], "both are the same mail").toHaveLength(1);
 });
 
+test("mail: reports an invalid address, and delivers to the others", async () => {
+  const sinks = emails({ to: ["ops@example.org", "a@example.org  b@example.org"] });
+  expect(await Promise.all(sinks.map((sink) => deliverTo(sink)))).toEqual([
+    DELIVERED,
+    { kind: "misconfigured", reason: "the mail address is invalid" },
+  ]);
+});
+
 test("mail: sends separate mails to addresses that are at different events", async () => {
   const [ada, bob] = emails({ to: ["ada@example.org", "bob@example.org"] }) as [
     EventSink,
