@@ -59,7 +59,7 @@ function expanded(text: string, tools: readonly string[], aliases: Reading["alia
     code = code.replaceAll(new RegExp(`"?\\$(?:\\{${name}\\}|${name}\\b)"?`, "g"), () => value);
   }
   for (const [name, calls] of Object.entries(aliases)) {
-    const literal = name.replaceAll(/[().${}"]/g, "\\$&");
+    const literal = RegExp.escape(name);
     const use = new RegExp(`^(.*)(?<![\\w"'])${literal}(?!\\w|\\(\\))(.*)$`, "gm");
     code = code.replaceAll(use, (_, before: string, after: string) =>
       calls.map((call) => `${before}${call}${after}`).join("\n"),

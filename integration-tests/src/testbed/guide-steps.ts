@@ -68,7 +68,10 @@ function commandsOf(text: string): readonly GuideStep[] {
  */
 export function isAsShown(printed: string, want: string): boolean {
   const literal = (text: string): string =>
-    text.replaceAll(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`).replaceAll(/ +/g, String.raw`\s+`);
+    text
+      .split(/ +/)
+      .map(RegExp.escape)
+      .join(String.raw`\s+`);
   const pattern = want.trim().split("...").map(literal).join("[^]*");
   return new RegExp(`^${pattern}$`).test(printed.trim());
 }

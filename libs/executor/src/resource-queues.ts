@@ -213,10 +213,7 @@ export class ResourceQueues {
   }
 
   #queueOf(resource: ResourceId): ResourceQueue {
-    let queue = this.#queues.get(resource);
-    if (queue === undefined)
-      this.#queues.set(resource, (queue = { waiting: [], run: null, blockedBy: null }));
-    return queue;
+    return this.#queues.getOrInsert(resource, { waiting: [], run: null, blockedBy: null });
   }
 
   #removeIfIdle(resource: ResourceId): void {

@@ -660,14 +660,16 @@ describe("limits", () => {
 describe("old messages", () => {
   test("entry", () => {
     const entry = { index: 5, term: 3, data: new Uint8Array([1, 2, 3]) };
-    expect(toHex(encodeEntry(entry))).toBe("080510031a03010203");
-    expect(decodeEntry(fromHex("080510031a03010203"))).toStrictEqual(entry);
+    expect(encodeEntry(entry).toHex()).toBe("080510031a03010203");
+    expect(decodeEntry(Uint8Array.fromHex("080510031a03010203"))).toStrictEqual(entry);
   });
 
   test("command", () => {
     const cursor = { kind: "cursor", recipient: "mail", index: 41, ordinal: 2 } as const;
-    expect(toHex(encodeCommand(cursor))).toBe("0801120c720a0a046d61696c10291802");
-    expect(decodeCommand(fromHex("0801120c720a0a046d61696c10291802"))).toStrictEqual(cursor);
+    expect(encodeCommand(cursor).toHex()).toBe("0801120c720a0a046d61696c10291802");
+    expect(decodeCommand(Uint8Array.fromHex("0801120c720a0a046d61696c10291802"))).toStrictEqual(
+      cursor,
+    );
   });
 });
 
@@ -679,12 +681,4 @@ function errorOf(read: () => unknown): QuorateError {
     throw error;
   }
   throw new Error("was not refused");
-}
-
-function fromHex(hex: string): Uint8Array {
-  return new Uint8Array((hex.match(/../g) ?? []).map((byte) => Number.parseInt(byte, 16)));
-}
-
-function toHex(data: Uint8Array): string {
-  return [...data].map((byte) => byte.toString(16).padStart(2, "0")).join("");
 }
