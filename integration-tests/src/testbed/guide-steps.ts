@@ -70,7 +70,7 @@ export function isAsShown(printed: string, want: string): boolean {
   const literal = (text: string): string =>
     text
       .split(/ +/)
-      .map(RegExp.escape)
+      .map((one) => RegExp.escape(one))
       .join(String.raw`\s+`);
   const pattern = want.trim().split("...").map(literal).join("[^]*");
   return new RegExp(`^${pattern}$`).test(printed.trim());

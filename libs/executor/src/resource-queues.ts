@@ -213,7 +213,10 @@ export class ResourceQueues {
   }
 
   #queueOf(resource: ResourceId): ResourceQueue {
-    return this.#queues.getOrInsert(resource, { waiting: [], run: null, blockedBy: null });
+    let queue = this.#queues.get(resource);
+    if (queue === undefined)
+      this.#queues.set(resource, (queue = { waiting: [], run: null, blockedBy: null }));
+    return queue;
   }
 
   #removeIfIdle(resource: ResourceId): void {

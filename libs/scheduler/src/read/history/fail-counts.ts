@@ -59,7 +59,7 @@ export function effectiveFailCount(cluster: Cluster, resource: Resource, node: N
 function attributePattern(cluster: Cluster, resource: Resource): RegExp {
   const anonymous = cloneOf(resource) !== null && !resource.unique;
   const name = anonymous ? resource.configId : (resource.historyName ?? resource.id);
-  const escaped = RegExp.escape(name);
+  const escaped = name.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
   return new RegExp(
     `^${escaped}${anonymous ? "(:\\d+)?" : ""}${cluster.plainFailCounts ? "(#.+_\\d+)?" : "#.+_\\d+"}$`,
   );

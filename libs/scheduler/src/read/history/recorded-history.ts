@@ -42,12 +42,20 @@ const OF_RESOURCES = new WeakMap<XmlElement, RecordedHistory>();
 
 /** Returns the parsed histories of a `node_state` element. */
 export function recordOf(state: XmlElement): NodeRecord {
-  const records = children(state, "lrm").map((element) =>
-    OF_NODES.getOrInsertComputed(element, readRecord),
-  );
+  const records = children(state, "lrm").map((element) => remember(OF_NODES, element, readRecord));
   return records.length === 1
     ? records[0]!
     : makeRecord(records.flatMap(({ histories }) => histories));
+}
+
+function remember<T>(
+  known: WeakMap<XmlElement, T>,
+  element: XmlElement,
+  read: (element: XmlElement) => T,
+): T {
+  let value = known.get(element);
+  if (value === undefined) known.set(element, (value = read(element)));
+  return value;
 }
 
 function readRecord(lrm: XmlElement): NodeRecord {
@@ -55,7 +63,7 @@ function readRecord(lrm: XmlElement): NodeRecord {
     children(list, "lrm_resource").map((element) =>
       isUsualAbsence(element)
         ? new UsualAbsence(element)
-        : OF_RESOURCES.getOrInsertComputed(element, readHistory),
+        : remember(OF_RESOURCES, element, readHistory),
     ),
   );
   return makeRecord(histories);

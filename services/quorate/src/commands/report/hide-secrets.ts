@@ -28,7 +28,8 @@ const PAIR = /(name=\\?"([^"\\]{1,100})\\?" value=\\?")([^"\\]*)/g;
 export function secretHider(secrets: readonly string[]): (text: string) => string {
   const known = secrets.filter((one) => one.length >= LENGTH_MIN && !PLAIN.test(one));
   const forms = [...new Set(known.flatMap(formsOf))].toSorted((a, b) => b.length - a.length);
-  const whole = forms.length === 0 ? null : new RegExp(forms.map(RegExp.escape).join("|"), "g");
+  const whole =
+    forms.length === 0 ? null : new RegExp(forms.map((one) => RegExp.escape(one)).join("|"), "g");
   return (text) => {
     const clean = whole === null ? text : text.replaceAll(whole, SECRET_MASK);
     const pairs = clean.replaceAll(PAIR, (all, head: string, name: string) =>
