@@ -1,6 +1,7 @@
 /** The readings of plugs in whole clusters. device-mutations.ts has further scenarios. */
 import { Prng } from "@quorate/core";
 import { describe, expect, test } from "vitest";
+import { conditionsOn } from "./checks/conditions.ts";
 import {
   AFTER_LAG_MS,
   type PlugOptions,
@@ -8,6 +9,8 @@ import {
   hangBehindOnlyOutlet,
   hangBehindUnusedOutlet,
 } from "./directed/plug-scenarios.ts";
+import { Stage } from "./directed/stage.ts";
+import { groupsOn } from "./faults/two-node-script.ts";
 import { type DevicePlan, type Layout, devicePlan } from "./world/fence-device-wiring.ts";
 import { QUICK_TIMING } from "./world/timing.ts";
 
@@ -103,4 +106,19 @@ describe("an unused outlet that has not been read", () => {
     stage.hang();
     expect(() => stage.forbid("g0 moves", AFTER_LAG_MS, () => stage.hasMoved)).not.toThrow();
   });
+});
+
+test("a node that loses power before its plug is read waits for a confirmation", () => {
+  const stage = new Stage({ backgroundTasks: true }, ({ power }) => power.fail("pdu", "login"));
+  const { power } = stage.world;
+  const hasMoved = (): boolean => stage.nodes.slice(1).some((node) => groupsOn(node) > 0);
+  power.unplug("n1");
+  stage.node("n1").powerOff();
+  power.heal("pdu");
+  stage.forbid("g0 moves", AFTER_LAG_MS, hasMoved);
+  const { dc } = stage;
+  expect(conditionsOn(dc).map(({ command }) => command)).toContain("quorate fence confirm n1");
+  expect(JSON.stringify(dc.engine!.replica.fences)).toContain("since it was mapped");
+  stage.send(dc, (about) => ({ kind: "fenceConfirmed", target: "n1", by: "root", ...about }));
+  stage.await("g0 does not move", 5_000, hasMoved);
 });
