@@ -14,7 +14,8 @@ import { type DirectedMutation, STILL_RUNS } from "./directed-mutation.ts";
 import { isolateHungNode } from "./isolation-scenarios.ts";
 import {
   hangAfterCycleByHand,
-  hangBehindOnlyOutlet,
+  hangAfterMovedCable,
+  hangBehindUnreadOutlet,
   hangBehindUnusedOutlet,
 } from "./plug-scenarios.ts";
 import {
@@ -110,7 +111,14 @@ export const DEVICE_MUTATIONS: readonly DirectedMutation[] = [
     name: "early-disproof-expires",
     fault: 'a plug that has shown "off" for the running node is believed once the lag has passed',
     patch: disproveNothing,
-    scenario: hangBehindOnlyOutlet,
+    scenario: hangAfterMovedCable,
+    want: STILL_RUNS,
+  },
+  {
+    name: "unread-plug-confirms",
+    fault: 'a plug that has never shown "on" is believed once the lag has passed',
+    patch: waitOnlyForLag,
+    scenario: hangBehindUnreadOutlet,
     want: STILL_RUNS,
   },
   {
@@ -136,6 +144,17 @@ function skipOffIfShownOff(): Undo {
 
 function disproveNothing(): Undo {
   return replace(PlugRecorder, "onBootAnswer", () => () => {});
+}
+
+function waitOnlyForLag(): Undo {
+  return replace(StaleOffTimer, "addTo", () => {
+    return function (this: StaleOffTimer, request, nowMs) {
+      const { target, devices } = request;
+      if (target === null) return request;
+      const left = devices.map((one) => [one.id, this.lagLeftMs(target, one, nowMs)] as const);
+      return { ...request, staleOffMs: Object.fromEntries(left) };
+    };
+  });
 }
 
 function trustStaleOff(): Undo {

@@ -10,6 +10,7 @@ export type PlugOptions = Partial<WorldOptions> & { readonly layout?: Layout };
 
 /** Longer than the lag that the cluster allows for. */
 export const AFTER_LAG_MS = 90_000;
+const HANG = { lastsMs: 500_000, stopsClock: false, buffered: 0, readsFirst: true };
 
 export class PlugStage extends Stage {
   /** The outlets of n1 on the `unused` devices are off, and feed nothing. */
@@ -25,14 +26,15 @@ export class PlugStage extends Stage {
   }
 
   hang(): void {
-    this.node("n1").pause({ lastsMs: 500_000, stopsClock: false, buffered: 0, readsFirst: true });
+    this.node("n1").pause(HANG);
   }
 }
 
-/** One supply of the first level has never shown "on", so only the board can fence the node. */
+/** One supply of the first level is unused, and later switched on. Only the board can fence n1. */
 export function hangBehindUnusedOutlet(options: PlugOptions = {}): void {
   const stage = new PlugStage(["left"], { layout: "levels", ...options });
   stage.run(AFTER_LAG_MS);
+  stage.world.power.switchByHand("left", "n1");
   // The board would otherwise be tried first, and hide the use of the other level
   stage.world.power.fail("board", "login");
   stage.hang();
@@ -47,6 +49,32 @@ export function hangBehindOnlyOutlet(options: PlugOptions = {}): void {
   stage.run(3_000);
   stage.hang();
   stage.forbid("g0 moves without a fencing", AFTER_LAG_MS, () => stage.hasMoved);
+}
+
+/** The same, but the outlet has shown "on" before the cable was moved during a reboot. */
+export function hangAfterMovedCable(): void {
+  const stage = new PlugStage([]);
+  const victim = stage.node("n1");
+  stage.run(3_000);
+  victim.powerOff();
+  stage.world.power.spoil("pdu", "n1", { isUnused: true, isLocked: false });
+  victim.powerOn();
+  stage.await("n1 is not back", 10_000, () => groupsOn(victim) > 0);
+  stage.run(3_000);
+  stage.hang();
+  stage.forbid("g0 moves without a fencing", AFTER_LAG_MS, () => stage.hasMoved);
+}
+
+/** The node's only outlet is unused, and the device refuses every reading until the node hangs. */
+export function hangBehindUnreadOutlet(): void {
+  const stage = new Stage({}, ({ power }) => {
+    power.spoil("pdu", "n1", { isUnused: true, isLocked: false });
+    power.fail("pdu", "login");
+  });
+  const hasMoved = (): boolean => stage.nodes.slice(1).some((node) => groupsOn(node) > 0);
+  stage.node("n1").pause(HANG);
+  stage.world.power.heal("pdu");
+  stage.forbid("g0 moves without a fencing", AFTER_LAG_MS, hasMoved);
 }
 
 /** The node hangs after a power cycle by hand, and its device shows that cycle only afterwards. */
