@@ -19,10 +19,13 @@ function violationWith(bug: Undo, trial: Trial): string | null {
   return violation;
 }
 
-/** The devices report every machine as off, and switch nothing. */
+/** The devices switch nothing. They lie only after an `off`, so that no reading disproves them. */
 function fencingDoesNothing(): Undo {
+  const commanded = new Set<string | null>();
   return replace(FenceDevices, "run", (original) => {
     return function (this: FenceDevices, gateway, run, reply) {
+      if (run.action === "off") commanded.add(run.target);
+      if (!commanded.has(run.target)) return original.call(this, gateway, run, reply);
       original.call(this, gateway, { ...run, action: "status" }, () =>
         reply({ kind: "done", powered: false, targets: [], detail: "" }),
       );
