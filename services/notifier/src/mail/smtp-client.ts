@@ -10,6 +10,7 @@ import type { DeliveryOutcome } from "@quorate/notifier";
 import { readSecret } from "@quorate/runtime";
 import { type EmailSinkConfig, isLoopback } from "@quorate/setup";
 import { type NodemailerError, createTransport } from "nodemailer";
+import parseAddresses from "nodemailer/lib/addressparser";
 import MimeNode from "nodemailer/lib/mime-node";
 import { cappedDelayMs } from "@quorate/runtime/timer";
 import { readBytes } from "@quorate/runtime/input";
@@ -40,7 +41,11 @@ export interface SmtpOptions extends Pick<SinkContext, "readSecret"> {
 
 /** Returns the distinct envelope addresses. An invalid entry is kept, so that it gets reported. */
 export function mailboxesOf(to: readonly string[]): readonly string[] {
-  return [...new Set([...envelopeOf(to), ...to.filter(isInvalid)])];
+  const parts = to.flatMap((entry) => {
+    const parsed = parseAddresses(entry, { flatten: true });
+    return parsed.length > 1 ? parsed.map(({ address, name }) => address || name) : entry;
+  });
+  return [...new Set([...envelopeOf(to), ...parts.filter(isInvalid)])];
 }
 
 function envelopeOf(to: readonly string[]): readonly string[] {

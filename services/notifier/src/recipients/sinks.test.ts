@@ -269,8 +269,11 @@ test("mail: sends one mail to several addresses and reports an outcome for each"
   expect([...named], "both are the same mail").toHaveLength(1);
 });
 
-test("mail: reports an invalid address, and delivers to the others", async () => {
-  const sinks = emails({ to: ["ops@example.org", "a@example.org  b@example.org"] });
+test.each([
+  { to: ["ops@example.org", "a@example.org  b@example.org"] },
+  { to: ["ops@example.org, a@@example.org"] },
+])("mail: reports an invalid address in $to, and delivers to the others", async ({ to }) => {
+  const sinks = emails({ to });
   expect(await Promise.all(sinks.map((sink) => deliverTo(sink)))).toEqual([
     DELIVERED,
     { kind: "misconfigured", reason: "the mail address is invalid" },
