@@ -206,7 +206,9 @@ describe("after a failed migrate_to", () => {
       serializeXml(leasedConstraint(move, site.dc!.time().wallMs + 60_000)),
     );
     site.run(10_000);
-    expect([site.on("vm"), site.changes(0).at(-1)]).toEqual([["n1"], "stop vm@n3"]);
+    // The probes clean up both targets, in any order
+    const changes = new Set(["migrate_to vm@n1", "stop vm@n2", "stop vm@n3"]);
+    expect([site.on("vm"), new Set(site.changes(0))]).toEqual([["n1"], changes]);
   });
 
   test("a lost target is fenced before the guest counts as the sole copy", () => {
