@@ -5,7 +5,8 @@
  * - A service uses its own node's server, and otherwise the first one that answers.
  * - A message crosses at most one route, because servers do not relay.
  * - A request with `onClosed` fails as soon as its sender's connection has closed.
- * - A policy-engine also connects to the server of a node that it reaches only by UDP.
+ * - A policy-engine also connects to the server of a node that it reaches only by UDP. It takes
+ *   the first copy of a message (copy-filter.ts).
  */
 import type { NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -99,8 +100,14 @@ export class Bus {
       return this.#network.send(from.node, to.node, onArrival, message.traffic);
     const sender = this.#clientAt(from)?.connection ?? null;
     if (sender === null) return;
+    let hasArrived = false;
+    const onCopy = (): void => {
+      if (hasArrived) return;
+      hasArrived = true;
+      onArrival();
+    };
     for (const receiver of this.#subscriptions(sender, to))
-      this.#carry(sender, receiver, message, onArrival);
+      this.#carry(sender, receiver, message, onCopy);
   }
 
   /** Returns false if the sender learns at once that nobody will receive the request. */

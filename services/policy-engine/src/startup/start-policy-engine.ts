@@ -8,6 +8,7 @@ import { dcWorkToProto } from "@quorate/wire";
 import { createAnalyst } from "../analysis/analyst.ts";
 import { createReadinessCheck } from "../analysis/check-readiness.ts";
 import { openDecisionStore } from "../store/decision-store.ts";
+import { CopyFilter } from "../bus/copy-filter.ts";
 import { createFallbackRoutes } from "../bus/fallback-routes.ts";
 import { createKeyExchange } from "../bus/key-exchange.ts";
 import { createNodeQueries } from "../bus/node-queries.ts";
@@ -62,10 +63,12 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     timeoutMs: SCHEDULE_TIMEOUT_MS,
   });
   shutdown.on("scheduler", () => scheduler.close());
+  const copies = new CopyFilter();
   const hear = (way: Bus): void =>
     listen({
       config,
       bus: way,
+      copies,
       post,
       answerKeys: (payload) => keys.answer(payload),
       answerPreflight: (payload) => preflight.answer(payload),

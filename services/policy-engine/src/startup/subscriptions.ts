@@ -3,6 +3,7 @@ import type { EngineInput } from "@quorate/policy-engine";
 import { busSubjects, reasonOf } from "@quorate/core";
 import type { Bus, Logger, QuorateConfig } from "@quorate/runtime";
 import { decodeExecutorReport } from "@quorate/wire";
+import type { CopyFilter } from "../bus/copy-filter.ts";
 import type { KeyExchange } from "../bus/key-exchange.ts";
 import type { NodeQueries } from "../bus/node-queries.ts";
 import { readPeerPacket } from "../bus/peer-packet.ts";
@@ -12,6 +13,7 @@ import type { Preflight } from "../node/preflight.ts";
 export function listen({
   config,
   bus,
+  copies,
   post,
   answerKeys,
   answerPreflight,
@@ -20,6 +22,8 @@ export function listen({
 }: {
   config: QuorateConfig;
   bus: Bus;
+  /** Shared by all connections of this policy engine. */
+  copies: CopyFilter;
   post: (input: EngineInput) => void;
   answerKeys: KeyExchange["answer"];
   answerPreflight: Preflight["answer"];
@@ -27,12 +31,13 @@ export function listen({
   log: Logger;
 }): void {
   const subjects = busSubjects(config.cluster);
-  bus.subscribe(subjects.raft(config.node), (payload) =>
-    post({ kind: "packet", packet: readPeerPacket(payload) }),
-  );
-  bus.subscribe(subjects.policy(config.node), (payload) =>
-    post({ kind: "executorReport", report: decodeExecutorReport(payload) }),
-  );
+  bus.subscribe(subjects.raft(config.node), (payload) => {
+    if (!copies.isCopy(bus, payload)) post({ kind: "packet", packet: readPeerPacket(payload) });
+  });
+  bus.subscribe(subjects.policy(config.node), (payload) => {
+    if (!copies.isCopy(bus, payload))
+      post({ kind: "executorReport", report: decodeExecutorReport(payload) });
+  });
   const serve = (subject: string, answer: NodeQueries["answer"], what: string): void =>
     void bus.subscribe(subject, (payload, { reply }) => {
       const refuse = (error: unknown): void =>
