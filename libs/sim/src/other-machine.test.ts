@@ -233,6 +233,22 @@ test("one of two nodes does not become the sole voter through a new machine", ()
   site.need("db", () => site.on("db").length === 1);
 });
 
+test("one of two nodes starts nothing after a reboot beside a new machine", () => {
+  const site = started({
+    nodes: 2,
+    resources: primitive("db") + primitive("web"),
+    constraints: prefer("db", "n1", 50) + prefer("web", "n2", 50),
+  });
+  // The previous n1 may have fenced n2, and taken web
+  for (const node of site.nodes) node.powerOff();
+  moveToOtherMachines([site.node("n1")]);
+  site.node("n2").powerOn();
+  site.run(200_000);
+  expect([site.on("db"), site.on("web")]).toEqual([[], []]);
+  expect(confirm(site, "n2")).toBe("done");
+  site.need("web", () => site.on("web").length === 1);
+});
+
 test("a node that is restored after the rest of the cluster is admitted", () => {
   const site = started({ properties: { "pause-tolerance": "10s" } });
   site.world.power.fail("bmc-n1", "login");

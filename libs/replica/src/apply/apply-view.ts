@@ -87,7 +87,7 @@ export function applyView(
     events.push(...admitNode(replica, member, command.atMs));
     recordMachine(replica.nodes, member);
   }
-  recordOtherMachines(replica.nodes, command);
+  recordOtherMachines(replica, command);
   const members = command.members.map(({ node, bootId }) => ({ node, bootId }));
   replica.view = { id: index, dc: command.dc, members, atMs: command.atMs };
   replica.cib = withDc(replica.cib, command.dc);
