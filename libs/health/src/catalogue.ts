@@ -748,6 +748,16 @@ export const OF_CLUSTER = {
     command: "quorate fence rehearse",
     evidence: "checked",
   },
+  "plug-unproven": {
+    about:
+      'a plug has shown "on" only after a failed reboot, which may have switched on an unused one',
+    summary:
+      "{devices} may not feed {node}. If {node} loses power, its resources may wait for `quorate fence confirm {node}`",
+    remedy: "To prove the plug, run `{command}`",
+    command: "quorate drill",
+    legacy: "none",
+    accept: "possible",
+  },
   "node-isolated": {
     summary:
       "{node} was cut off from its storage or network, and may still hold addresses and run processes",

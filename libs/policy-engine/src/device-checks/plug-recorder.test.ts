@@ -238,6 +238,19 @@ test("a slow device is not disproved for good by its first reboot", () => {
   expect([site.plan, site.conditions]).toEqual(["bmc", []]);
 });
 
+test('a plug whose only "on" may be that of a failed reboot is reported', () => {
+  const site = new Site({ plugs: { pdu: "2", bmc: "1" } });
+  const unproven = () =>
+    clusterFindings(site.replica, 0).filter(({ kind }) => kind === "plug-unproven");
+  site.reboot("pdu", "failed");
+  site.read("pdu+ bmc+");
+  site.run(LAG_MS);
+  expect([site.stale, unproven()]).toMatchObject([
+    "pdu",
+    [{ severity: "warning", summary: expect.stringMatching(/^pdu \(plug 2\) may not feed c/) }],
+  ]);
+});
+
 test('the "on" of a failed reboot does not end a disproof', () => {
   const site = new Site({ plugs: { pdu: "2", bmc: "1" } });
   site.read("pdu-");

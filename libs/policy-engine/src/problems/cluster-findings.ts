@@ -4,6 +4,7 @@ import type { NodeName, WallMs } from "@quorate/core";
 import {
   type FencingGap,
   allFenceDevices,
+  fenceDevices,
   fencingGap,
   isFencingEnabled,
 } from "@quorate/fencing-gateway";
@@ -24,12 +25,20 @@ import {
   twoNodeGaps,
   unfencedWithoutPower,
 } from "@quorate/health";
-import { NO_DRILLS, type Replica, isLost, miswiringOfRun, runTitle } from "@quorate/replica";
+import {
+  NO_DRILLS,
+  type PlugReading,
+  type Replica,
+  isLost,
+  miswiringOfRun,
+  runTitle,
+} from "@quorate/replica";
 import { leaseBounds } from "@quorate/watchdog";
 import { deviceEvidence } from "../device-checks/check-schedule.ts";
 import { activeResources } from "../resource-state/active-resources.ts";
 import { changedHostKeys } from "../fence-state/changed-host-keys.ts";
-import { disproofGap, disprovedLevels } from "../fence-state/disproved-levels.ts";
+import { disproofGap, disprovedLevels, plugName } from "../fence-state/disproved-levels.ts";
+import { powerPlugs } from "../fence-state/power-plugs.ts";
 import { planQuery } from "../fence-state/fence-planning.ts";
 import { isIsolated } from "../fence-state/isolated-nodes.ts";
 import { isAskedToLeave } from "../node-state/leave-request.ts";
@@ -52,6 +61,7 @@ export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Find
     .flatMap((one) => [
       targetFinding(one, replica, wallMs),
       one.quarantine === null ? disproofFinding(replica, one.node) : null,
+      unprovenPlugFinding(replica, one.node),
       powerOnFinding(replica, one.node),
     ])
     .filter((one) => one !== null);
@@ -163,6 +173,18 @@ function disproofFinding(replica: Replica, node: NodeName): Finding | null {
   const plugs = disprovedLevels(replica, node).flatMap((level) => level.plugs);
   if (!plugs.every(({ reading }) => reading!.isEarly && reading!.hasShownOn)) return found;
   return { ...found, delayMs: Math.max(...plugs.map(({ device }) => lagMsOf(replica, device))) };
+}
+
+/** Later readings do not prove such a plug, so its "off" would confirm no fencing. */
+function unprovenPlugFinding(replica: Replica, node: NodeName): Finding | null {
+  const isUnproven = (one: PlugReading | undefined): boolean =>
+    one?.isOn === true && !one.hasShownOn && !one.isDisproved;
+  if (replica.plugs.get(node)?.some(isUnproven) !== true) return null;
+  const names = powerPlugs(replica, node, fenceDevices(replica.cib.root))
+    .filter(({ reading }) => isUnproven(reading))
+    .map(({ device }) => plugName(device, node));
+  const devices = [...new Set(names)].join(" and ");
+  return devices === "" ? null : finding("plug-unproven", { node, devices });
 }
 
 /** Reports the reboots whose power-on the DC has given up. */
