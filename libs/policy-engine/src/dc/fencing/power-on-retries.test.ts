@@ -154,11 +154,11 @@ test("a node that is started after the last retry yields for the lag", () => {
   expect(reboot.extraRaceDelayMs).toBe(70_000);
 });
 
-test("a device that stays off beside the running node is no longer awaited", () => {
+test("a device that stays off beside the running node is distrusted, and delays no race", () => {
   const reboot = new Reboot();
   reboot.showsOn = ["other"];
   reboot.join("second");
   reboot.run(110_000);
-  expect([reboot.distrusted, reboot.extraRaceDelayMs]).toEqual([[], 0]);
+  expect([reboot.distrusted, reboot.extraRaceDelayMs]).toEqual([["bmc"], 0]);
   expect(reboot.replica.plugs.get("c")).toMatchObject([{ isDisproved: true }, { isOn: true }]);
 });
