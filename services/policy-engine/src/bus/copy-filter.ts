@@ -1,6 +1,6 @@
 /**
  * A message arrives once on each connection, and after a cold start a node has a fallback route to
- * every peer. Answering each copy would multiply Raft's traffic by the square of the cluster's size.
+ * every peer. Answering each copy would multiply Raft's traffic by the square of their number.
  *
  * Only copies are dropped: a payload that one connection delivers again was sent again. A wrong
  * match costs one message, which its sender repeats.
