@@ -302,7 +302,17 @@ async function replacePackageFile(node: string, file: string): Promise<void> {
 
 /** Returns the packages that a takeover would mark as manually installed. */
 async function automaticPackages(node: string): Promise<unknown> {
-  const lists = ["nodes", "agents", "fenceAgents", "devices", "volumeGroups", "drbd", "addresses"];
+  const lists = [
+    "nodes",
+    "agents",
+    "fenceAgents",
+    "fenceDevices",
+    "alertAgents",
+    "devices",
+    "volumeGroups",
+    "drbd",
+    "addresses",
+  ];
   const needs = Object.fromEntries(lists.map((list) => [list, []]));
   const request = { node, needs, ports: { tcp: [], udp: [] }, hasOwnFiles: true };
   const survey = await takeoverCall(node, "survey", request);
