@@ -1067,6 +1067,12 @@ export const OF_NODE = {
     hasOwnEvents: true,
     legacy: "none",
   },
+  unsettled: {
+    summary: "{node}: the cluster does not settle, because each transition leads to another one",
+    remedy: "Find the repeated actions, and correct their resources' constraints: {command}",
+    command: "quorate history",
+    legacy: "none",
+  },
   notifier: {
     summary: "{node}: its notifier does not work, so it cannot send alerts",
     remedy: "Run `{command}` there",

@@ -223,6 +223,14 @@ export class Engine {
     return this.#parts.dc.isUndecided;
   }
 
+  get isDcIdle(): boolean {
+    return this.#parts.dc.isIdle;
+  }
+
+  get isDcUnsettled(): boolean {
+    return this.#parts.dc.isUnsettled;
+  }
+
   get workInProgress(): WorkInProgress {
     return this.#parts.dc.workInProgress;
   }

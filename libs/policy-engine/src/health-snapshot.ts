@@ -87,6 +87,7 @@ export function* nodeFindings({ engine, node, machine, stalls }: NodeSnapshot): 
   if (engine.outdatedWhy !== "") yield finding("outdated-release", { cause: engine.outdatedWhy });
   if (engine.raftStatus.role === "leader") yield* lostFencingFindings(engine.replica);
   if (engine.isDcUndecided) yield finding("scheduler", { node });
+  if (engine.isDcUnsettled) yield finding("unsettled", { node });
   for (const peer of engine.peersWithStaleStore)
     yield finding("old-store", { node: peer, cause: staleStoreText(peer) });
   if (inOtherCluster.length > 0)

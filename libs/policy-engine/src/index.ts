@@ -172,7 +172,6 @@ export { effectOf, predictEffect } from "./preview/change-effect.ts";
 export type { ChangeEffect, PlannedChange } from "./preview/change-effect.ts";
 export {
   type SimulatedReplica,
-  holdWarnings,
   simulatedReplica,
 } from "./preview/simulated-replica.ts";
 export { describeSteps, fencingText, stepTexts, stepsOf } from "./preview/transition-steps.ts";
@@ -201,6 +200,8 @@ export { quarantineObstacles } from "./fence-state/quarantined-plugs.ts";
 export { workingPeers } from "./node-state/working-peers.ts";
 export { dueProbes } from "./explain/due-probes.ts";
 export { type Plan, planTransition } from "./planning/plan-transition.ts";
+export { hasNewOperations, settle } from "./planning/settle.ts";
+export { PlanSeries } from "./dc/transition/plan-series.ts";
 export { Grants } from "./dc/transition/grants.ts";
 export { explainWithHolds } from "./explain/explain-with-holds.ts";
 export { leaveHolds } from "./preview/leave-holds.ts";

@@ -61,8 +61,9 @@ export {
   isUnverified,
   mayBeActive,
   presumedActive,
+  transitionOf,
 } from "./state/unverified-history.ts";
-export { recordResult } from "./state/operation-history.ts";
+export { dropRecurring, recordResult } from "./state/operation-history.ts";
 export {
   createReplica,
   isLost,

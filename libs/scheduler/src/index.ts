@@ -31,7 +31,7 @@ export { parseRole } from "./model/role.ts";
 export { expandTemplate } from "./read/templates.ts";
 export { PENDING_NAMES } from "./read/to-public-cluster-state.ts";
 export { FENCING_DISABLED_WARNING } from "./report/warnings.ts";
-export { readState, readStateInSteps, schedule } from "./schedule.ts";
+export { type Variations, readState, readStateInSteps, schedule } from "./schedule.ts";
 export { simulateGraph } from "./simulate.ts";
 export type { Simulation } from "./simulate.ts";
 export type {

@@ -7,7 +7,7 @@
  */
 import type { Cib } from "@quorate/cib";
 import { child } from "@quorate/cib";
-import type { Steps } from "@quorate/core";
+import { type Steps, runAtOnce } from "@quorate/core";
 import {
   type Amendment,
   applyAmendments,
@@ -68,15 +68,17 @@ export function schedule(
   cib: Cib,
   nowMs: number,
   ranked: "all" | "acted" | "none" = "all",
-  { ignoresStickiness = false, amendments = [], assumed = [] }: Partial<Variations> = {},
+  variations: Variations = {},
 ): Decision {
-  return decide(cib, nowMs, { ranked, ignoresStickiness, amendments, assumed, absent: [] });
+  return decide(cib, nowMs, { ...variations, ranked, absent: [] });
 }
 
-interface Variations {
-  readonly ignoresStickiness: boolean;
-  readonly amendments: readonly Amendment[];
-  readonly assumed: readonly AssumedAttribute[];
+export interface Variations {
+  readonly ignoresStickiness?: boolean;
+  readonly amendments?: readonly Amendment[];
+  readonly assumed?: readonly AssumedAttribute[];
+  /** Called between the phases. It may throw, to abandon a run that is no longer needed. */
+  readonly checkpoint?: () => void;
 }
 
 interface RunOptions extends Variations {
@@ -86,11 +88,15 @@ interface RunOptions extends Variations {
 
 /** Each repetition corrects one more pair of resource and node, so their number is bounded. */
 function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
-  const { ranked, ignoresStickiness, amendments, absent } = options;
-  const { cluster, histories } = readCluster(cib, nowMs, ignoresStickiness);
+  const { ranked, ignoresStickiness, amendments = [], assumed = [], absent } = options;
+  const { checkpoint = (): void => {} } = options;
+  const { cluster, histories } = runAtOnce(
+    withCheckpoints(readClusterInSteps(cib, nowMs, ignoresStickiness), checkpoint),
+  );
   const state = reportState(cluster);
   applyAmendments(cluster, amendments);
-  cluster.assumed.push(...options.assumed);
+  cluster.assumed.push(...assumed);
+  checkpoint();
 
   readConstraints(cluster, child(child(cib.root, "configuration") ?? cib.root, "constraints"));
   applyCriteria(cluster);
@@ -99,13 +105,16 @@ function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
   applyPreferences(cluster, amendments);
   for (const resource of cluster.resources) addInternalColocations(cluster, resource);
   for (const resource of cluster.resources) addInternalOrderings(cluster, resource);
+  checkpoint();
   planDefinitionChanges(cluster, histories);
+  checkpoint();
 
   const configured = [...cluster.resources];
   const utilization = watchUtilization(cluster);
   assignAll(cluster);
   unassignAbsentPrimaries(cluster, absent);
   for (const check of cluster.deferred) check();
+  checkpoint();
 
   replanAwaitedStarts(cluster);
   planProbes(cluster, histories);
@@ -114,8 +123,10 @@ function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
   orderRemoteActions(cluster);
   planFencingAndShutdown(cluster);
   settleStrandedProviders(cluster);
+  checkpoint();
 
   order(cluster);
+  checkpoint();
   const more = newAbsentPrimaries(cluster, absent);
   if (more.length > 0) return decide(cib, nowMs, { ...options, absent: [...absent, ...more] });
   recordLocks(cluster);
@@ -143,6 +154,14 @@ function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
     warnings: collectWarnings(cluster),
     working: new WorkingState(cluster),
   };
+}
+
+function* withCheckpoints<T>(steps: Steps<T>, checkpoint: () => void): Steps<T> {
+  for (let step = steps.next(); ; step = steps.next()) {
+    if (step.done === true) return step.value;
+    checkpoint();
+    yield;
+  }
 }
 
 /** Applies the orderings. All actions must exist by now. */

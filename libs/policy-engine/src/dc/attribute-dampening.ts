@@ -43,6 +43,10 @@ export class AttributeDampening {
   /** The changes whose delay is still running, by attribute name. */
   readonly #unsettled = new Map<string, Unsettled>();
 
+  get isEmpty(): boolean {
+    return this.#unsettled.size === 0;
+  }
+
   /**
    * Records an attribute change, and returns true if the change is dampened. `cib` is the CIB
    * before the change.

@@ -134,7 +134,8 @@ export class Dc {
       distrusted: options.distrusted,
       ports: {
         emit: (effect) => this.#emit(this.#probedFirst(effect)),
-        want: this.#want,
+        requestDecision: this.#requestDecision,
+        requestConfirmation: () => this.#leading?.schedulerTrigger.requestConfirmation(),
         command: (to, tag, body, time) =>
           this.#leading?.executors.send({ node: to, tag, body }, time),
         // A leaving DC must transfer leadership first: see leadership-transfer.ts
@@ -190,8 +191,8 @@ export class Dc {
     const recentChecks = this.#recentChecks;
     const name = this.#transitions.nameOf(term);
     const nextToken = (): number => ++this.#requestToken;
-    const isGivenUp = (one: NodeName): boolean => this.#leading?.crashLoops.givesUp(one) === true;
-    const ports = { emit, want: this.#want, transitions: this.#transitions, nextToken, isGivenUp };
+    const isGivenUp = (member: NodeName): boolean => this.#leading?.crashLoops.givesUp(member) === true;
+    const ports = { emit, requestDecision: this.#requestDecision, transitions: this.#transitions, nextToken, isGivenUp };
     const executors = new Executors({ node, term, replica, liveness, rules, ports });
     this.#leading = {
       term,
@@ -248,13 +249,24 @@ export class Dc {
   get isSettled(): boolean {
     if (this.#leading === null || this.#transitions.running) return false;
     const { schedulerTrigger, executors, viewProposedAtMs } = this.#leading;
-    const isDecided = schedulerTrigger.wanted === null || isClusterStopped(this.#replica);
+    const isDecided = !schedulerTrigger.isRequested || isClusterStopped(this.#replica);
     return isDecided && viewProposedAtMs === null && executors.isSettled;
   }
 
   /** True if this node is the DC, and the last run of its scheduler has failed. */
   get isUndecided(): boolean {
     return this.#leading?.schedulerTrigger.hasFailed === true;
+  }
+
+  /** True if this node is the DC, and has no work, no decision due and no change that it dampens. */
+  get isIdle(): boolean {
+    const leading = this.#leading;
+    return leading !== null && this.#activity(leading) === "idle" && leading.dampening.isEmpty;
+  }
+
+  /** True if this node is the DC, and each of its transitions leads to another one. */
+  get isUnsettled(): boolean {
+    return this.#transitions.isUnsettled;
   }
 
   get workInProgress(): WorkInProgress {
@@ -292,9 +304,9 @@ export class Dc {
     this.#readPlugs(leading, time);
     leading.schedulerTrigger.tick(time);
     if (leading.failureDates.isClockSetBack(time))
-      leading.schedulerTrigger.want("the clock was set back");
+      leading.schedulerTrigger.request("the clock was set back");
     const [settled] = leading.dampening.settled(time.nowMs);
-    if (settled !== undefined) this.#want(`attribute ${settled} changed`);
+    if (settled !== undefined) this.#requestDecision(`attribute ${settled} changed`);
     const proposedAtMs = leading.viewProposedAtMs ?? time.nowMs;
     if (time.nowMs - proposedAtMs > PROPOSAL_TIMEOUT_MS) leading.viewProposedAtMs = null;
     this.#advance(time);
@@ -344,13 +356,13 @@ export class Dc {
   onScheduled(token: number, decision: DecisionInBrief, time: Time): void {
     const leading = this.#leading;
     leading?.crashLoops.onScheduled(token, decision.graph, time);
-    const trigger = leading?.schedulerTrigger.onDecision(token, decision) ?? null;
-    if (leading === null || trigger === null) return;
+    const cause = leading?.schedulerTrigger.onDecision(token, decision) ?? null;
+    if (leading === null || cause === null) return;
     this.#transitions.renewDelays();
     leading.stoppedNodes.onDecision();
     // Discard the decision if the state changed while the scheduler was running
-    if (leading.schedulerTrigger.wanted === null) {
-      this.#transitions.start({ decision, trigger, term: leading.term }, time);
+    if (leading.schedulerTrigger.reason === null) {
+      this.#transitions.start({ decision, ...cause, term: leading.term }, time);
       leading.readmission.onDecision();
     }
     this.#advance(time);
@@ -392,7 +404,7 @@ export class Dc {
         this.#onChange(leading, command, outcome, time);
         break;
       case "featureLevel":
-        this.#want("the feature level was raised");
+        this.#requestDecision("the feature level was raised");
         break;
       case "cibPatch":
         if (command.isLast) this.#onChange(leading, command, outcome, time);
@@ -415,14 +427,14 @@ export class Dc {
       }
       case "document":
         if (command.name === CLUSTER_STOP_DOCUMENT && outcome.error === null)
-          this.#want(`${command.by} ${command.text === "" ? "started" : "stopped"} the cluster`);
+          this.#requestDecision(`${command.by} ${command.text === "" ? "started" : "stopped"} the cluster`);
         break;
       case "rolling":
-        if (this.#replica.cib !== before) this.#want("the rolling run advanced");
+        if (this.#replica.cib !== before) this.#requestDecision("the rolling run advanced");
         break;
       case "members":
         if (command.change === "remove" && outcome.error === null)
-          this.#want(`${command.by} removed ${command.node}`);
+          this.#requestDecision(`${command.by} removed ${command.node}`);
         break;
       case "drill":
       case "plugs":
@@ -447,7 +459,7 @@ export class Dc {
     leading.readmission.onView(command.gone, this.#replica, leading.executors.links.values());
     leading.executors.onView(index, command.members, time);
     leading.clusterStop.onView();
-    this.#want(reasonOf(command.gone));
+    this.#requestDecision(reasonOf(command.gone));
   }
 
   #onResults({ executors }: Leading, command: CommandOf<"results">, time: Time): void {
@@ -466,14 +478,14 @@ export class Dc {
     const mine = command.requestId.startsWith(`${this.#transitions.nameOf(leading.term)}/`);
     if (mine && this.#transitions.onProposalApplied(command.requestId, time)) return;
     if (outcome.error !== null) return;
-    if (mine) this.#want(`${command.kind} of an earlier transition`);
+    if (mine) this.#requestDecision(`${command.kind} of an earlier transition`);
     else if (command.kind === "cib" || command.kind === "cibPatch")
       leading.schedulerTrigger.onChange(
         `${command.by} changed the CIB`,
         this.#transitions.running,
         time,
       );
-    else this.#want(`${command.kind} by request`);
+    else this.#requestDecision(`${command.kind} by request`);
   }
 
   /**
@@ -516,10 +528,10 @@ export class Dc {
     });
     this.#awaited = proposal.awaited;
     const change = suspectMembers.update(report, unclaimed, time);
-    if (change !== null) schedulerTrigger.want(change);
+    if (change !== null) schedulerTrigger.request(change);
     const isViewChanging = this.#changeView(leading, proposal, time);
     if (!isViewChanging) {
-      if (schedulerTrigger.wanted !== null) this.#transitions.abort(schedulerTrigger.wanted, time);
+      if (schedulerTrigger.reason !== null) this.#transitions.abort(schedulerTrigger.reason, time);
       this.#transitions.advance(this.#context(leading), time);
       if (this.#activity(leading) === "idle") this.#transitions.onIdle(time);
     }
@@ -629,8 +641,8 @@ export class Dc {
     this.#effects.push(effect);
   };
 
-  readonly #want = (why: string): void => {
-    this.#leading?.schedulerTrigger.want(why);
+  readonly #requestDecision = (why: string): void => {
+    this.#leading?.schedulerTrigger.request(why);
   };
 }
 

@@ -12,7 +12,7 @@ import {
 import type { Graph } from "@quorate/transition";
 import { planTransition } from "../planning/plan-transition.ts";
 import { FAILING_START } from "../planning/rules/failing-starts.ts";
-import { simulatePlan } from "../planning/simulate-plan.ts";
+import { settle } from "../planning/settle.ts";
 import { withFacts, withNodesOff } from "../snapshot/facts.ts";
 
 /** Primitives that cannot start on a node, for a reason that the CIB does not show. */
@@ -40,7 +40,7 @@ export interface LossOutcome {
   readonly moves: readonly Move[];
   readonly outages: readonly Outage[];
   readonly placements: Placements;
-  /** All actions of the recovery, as one transition unless a start is stuck in that. */
+  /** The transitions of the recovery. */
   readonly graphs: readonly Graph[];
   /** The CIB right after the fencing. */
   readonly cib: Cib;
@@ -61,14 +61,10 @@ export function simulateLoss(start: Cib, nowMs: number, loss: Loss): LossOutcome
     resources.map((resource) => ({ resource, node })),
   );
   const lost = withQuorum(withFacts(start, { failingStarts }));
-  const down = loss.nodes.reduce((one, node) => withNodeDown(node)(one), lost);
+  const down = loss.nodes.reduce((input, node) => withNodeDown(node)(input), lost);
   const cib = withNodesOff(down, loss.nodes);
   // The cluster places the resources before it fences, and the order of placement depends on that
-  const first = loss.canBeFenced ? planTransition(lost, nowMs, "none") : null;
-  const whole = first === null || first.needsFollowUp ? planTransition(cib, nowMs, "none") : first;
-  const last = first?.needsFollowUp
-    ? planTransition(simulatePlan(lost, first, nowMs), nowMs, "none")
-    : whole;
+  const { plans, last } = settle(loss.canBeFenced ? lost : cib, nowMs);
   const moves: Move[] = [];
   const outages: Outage[] = [];
   const placements = placementsOf(last, loss.nodes);
@@ -84,8 +80,7 @@ export function simulateLoss(start: Cib, nowMs: number, loss: Loss): LossOutcome
       promoted.length > 0 ? promoted : [...nodesOf(is)].filter((node) => !oldNodes.has(node));
     if (to.length > 0) moves.push({ resource, to, isPromotion: promoted.length > 0 });
   }
-  const graphs = last !== whole && whole.stuck?.length ? [whole.graph, last.graph] : [whole.graph];
-  return { moves, outages, placements, graphs, cib };
+  return { moves, outages, placements, graphs: plans.map(({ graph }) => graph), cib };
 }
 
 export interface OutageCause {

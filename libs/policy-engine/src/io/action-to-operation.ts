@@ -46,6 +46,12 @@ export function operationOf(
   };
 }
 
+/** Returns the recurring operation that a `cancel` action ends. */
+export function cancelledBy({ intervalMs, meta }: Action): Pick<Operation, "task" | "intervalMs"> {
+  const task = meta["operation"] ?? "monitor";
+  return { task, intervalMs: intervalMs > 0 ? intervalMs : Number(meta["interval"] ?? "0") };
+}
+
 /**
  * Returns `<action>:<transition>:<target rc>:<session>`, the format of Pacemaker's transition keys.
  */

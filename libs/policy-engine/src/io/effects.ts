@@ -16,18 +16,22 @@ export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions"
   readonly held?: readonly ResourceId[];
   readonly postponed?: readonly ResourceId[];
   readonly heldProbes?: readonly OperationAction[];
-  readonly needsFollowUp?: boolean;
   /** Has at least the unmanaged resources. */
   readonly state?: { readonly resources: readonly Pick<ResourceState, "configId" | "managed">[] };
 };
+
+export interface DecisionCause {
+  /** The reason for the scheduler run. */
+  readonly trigger: string;
+  /** True if its only reason is a complete transition. The DC's next run replaces such a run. */
+  readonly isConfirmation: boolean;
+}
 
 /**
  * The context of a scheduler run on the DC, for the decision history. Scheduler runs on a node
  * without quorum have no such context, and are not recorded.
  */
-export interface DecisionAbout {
-  /** The reason for this scheduler run. */
-  readonly trigger: string;
+export interface DecisionAbout extends DecisionCause {
   /** The number that the transition gets if the decision contains any actions. */
   readonly transition: number;
 }

@@ -8,12 +8,11 @@
 import { type Cib, configurationOf } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Refusal } from "@quorate/interlock";
-import { type Amendment, type Decision, schedule } from "@quorate/scheduler";
+import { type Amendment, type Decision, type Variations, schedule } from "@quorate/scheduler";
 import { type Graph, withEdges } from "@quorate/transition";
 import type { OperationAction } from "../io/action-to-operation.ts";
 import { isAtSystemShutdown } from "../node-state/leave-request.ts";
 import { factsOf, placeKey } from "../snapshot/facts.ts";
-import { needsFollowUp } from "./follow-up.ts";
 import {
   withCorrectionsProbed,
   withStopsDeferred,
@@ -34,8 +33,6 @@ export interface Plan extends Decision {
   readonly postponed: readonly ResourceId[];
   /** The probes that a hold has removed. Their resources may run on those nodes. */
   readonly heldProbes: readonly OperationAction[];
-  /** True if the planner must run again once this plan has been carried out. */
-  readonly needsFollowUp: boolean;
 }
 
 /** `cib` may have facts: see snapshot/scheduler-input.ts. The options are those of `schedule`. */
@@ -43,7 +40,7 @@ export function planTransition(
   cib: Cib,
   nowMs: number,
   ranked: "all" | "acted" | "none" = "all",
-  { ignoresStickiness = false }: { readonly ignoresStickiness?: boolean } = {},
+  options: Pick<Variations, "ignoresStickiness" | "checkpoint"> = {},
 ): Plan {
   const snapshot: Snapshot = {
     cib,
@@ -56,11 +53,7 @@ export function planTransition(
   const amendments = given.filter((one) => "kind" in one);
   const assumed = given.filter((one) => "constraint" in one);
   const run = (more: readonly Amendment[]): Decision =>
-    schedule(cib, nowMs, ranked, {
-      amendments: [...amendments, ...more],
-      assumed,
-      ignoresStickiness,
-    });
+    schedule(cib, nowMs, ranked, { ...options, amendments: [...amendments, ...more], assumed });
 
   let draft = firstDraft(snapshot, run([]));
   // Each repetition restricts at least one more copy, and only a stricter rule supersedes one
@@ -142,8 +135,6 @@ function planOf(draft: Draft): Plan {
     held: [...held],
     postponed: postponedResources(full, graph),
     heldProbes: heldProbes(full, graph),
-    needsFollowUp:
-      restrictions.some(({ isInterim }) => isInterim) || needsFollowUp({ ...decision, graph }),
   };
 }
 

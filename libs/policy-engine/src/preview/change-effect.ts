@@ -6,7 +6,6 @@ import {
   type DeletionSteps,
   type SimulatedReplica,
   simulatedReplica,
-  holdWarnings,
 } from "./simulated-replica.ts";
 import { type FencingStep, type Step, stepsOf } from "./transition-steps.ts";
 import { type Plan, planTransition } from "../planning/plan-transition.ts";
@@ -47,7 +46,7 @@ export function effectOf(before: Cib, simulated: SimulatedReplica, nowMs: number
   return {
     ...difference(planTransition(before, nowMs, "acted"), decisions),
     moves: movesInForce(replica.cib.root).filter((move) => !known.has(JSON.stringify(move))),
-    warnings: [...holdWarnings(simulated), ...readinessWarnings(before, replica.cib, nowMs)],
+    warnings: [...simulated.holdWarnings(), ...readinessWarnings(before, replica.cib, nowMs)],
   };
 }
 
@@ -58,16 +57,7 @@ function difference(
 ): Pick<ChangeEffect, "fencing" | "actions" | "dropped"> {
   const keyOf = ({ cause: _cause, ...step }: Step): string => JSON.stringify(step);
   const planned = stepsOf(baseline);
-  const steps = decisions.flatMap((decision, at) => {
-    const [earlier, own] = [decisions[at - 1], stepsOf(decision)];
-    if (earlier?.needsFollowUp === true && own.every(({ blocked }) => blocked)) return [];
-    // A follow-up repeats the steps that were stuck or blocked
-    const open = earlier === undefined ? [] : stepsOf(earlier);
-    const repeated = new Set(
-      open.filter((one) => one.blocked || earlier?.stuck?.length).map(keyOf),
-    );
-    return own.filter((step) => !repeated.has(keyOf(step)));
-  });
+  const steps = decisions.flatMap(stepsOf);
   const [old, now] = [new Set(planned.map(keyOf)), new Set(steps.map(keyOf))];
   const fenced = new Set(baseline.fencing.map(({ node }) => node));
   return {

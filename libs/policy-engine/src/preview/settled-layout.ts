@@ -2,8 +2,7 @@
 import type { Cib } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { type Decision, type Placements, nodesOf, placementsOf } from "@quorate/scheduler";
-import { planTransition } from "../planning/plan-transition.ts";
-import { simulatePlan } from "../planning/simulate-plan.ts";
+import { settle } from "../planning/settle.ts";
 
 export interface Layout {
   readonly cib: Cib;
@@ -13,17 +12,10 @@ export interface Layout {
 
 /** The agent of the servers that should each have a node to themselves. */
 export const SERVER_AGENT = "PVFS2";
-/** A move can take several transitions, as when a dependent follows a promotion. */
-const TRANSITIONS_MAX = 4;
 
 export function settledLayout(start: Cib, nowMs: number): Layout {
-  let cib = start;
-  for (let round = 0; ; round += 1) {
-    const decision = planTransition(cib, nowMs, "none");
-    if (round === TRANSITIONS_MAX || decision.actions.every(({ blocked }) => blocked))
-      return { cib, decision, placements: placementsOf(decision) };
-    cib = simulatePlan(cib, decision, nowMs);
-  }
+  const { cib, last: decision } = settle(start, nowMs);
+  return { cib, decision, placements: placementsOf(decision) };
 }
 
 export function isSettled({ state, actions, fencing }: Decision): boolean {
@@ -48,7 +40,7 @@ export function serversByNode({
       .filter((node) => node.online && !node.standby && !node.maintenance)
       .map(({ name }) => [
         name,
-        servers.flatMap(([id, one]) => (nodesOf(one).has(name) ? id : [])),
+        servers.flatMap(([id, placement]) => (nodesOf(placement).has(name) ? id : [])),
       ]),
   );
 }

@@ -8,29 +8,25 @@ import {
   withAttribute,
   withSection,
 } from "@quorate/cib";
-import { LOWEST_LEVEL, QuorateError, type QuorateErrorCode } from "@quorate/core";
-import { strandedFindings } from "@quorate/health";
+import { QuorateError, type QuorateErrorCode } from "@quorate/core";
+import { type Finding, strandedFindings } from "@quorate/health";
 import {
   type Command,
   type Replica,
   applyCommand,
+  configuredId,
   createReplica,
   updateDeletions,
   seedLedger,
 } from "@quorate/replica";
-import {
-  type ClusterState,
-  type ResourceState,
-  injectOperation,
-  readState,
-} from "@quorate/scheduler";
+import { type ClusterState, type SummaryAction, readState } from "@quorate/scheduler";
 import { orderedAction } from "../fence-state/manual-fencing.ts";
 import { withStoppedNodes } from "../node-state/stopped-nodes.ts";
 import { withDeleted } from "../snapshot/with-deleted.ts";
 import { withFormerOrders } from "../snapshot/with-former-orders.ts";
 import { formerOrderTexts } from "./former-order-texts.ts";
-import { type Plan, planTransition } from "../planning/plan-transition.ts";
-import { simulatePlan } from "../planning/simulate-plan.ts";
+import type { Plan } from "../planning/plan-transition.ts";
+import { settle as settlePlans } from "../planning/settle.ts";
 import { factsOf, withFacts } from "../snapshot/facts.ts";
 import { visibleFacts } from "./visible-facts.ts";
 import { knownHolds } from "../problems/reported-holds.ts";
@@ -40,18 +36,17 @@ interface SimulatedPlan extends Plan {
   readonly keptOrders: readonly string[];
 }
 
-/** A plan, a follow-up after a fencing or a cleared failure, and one after a stop. */
-const DECISIONS_MAX = 3;
-
 export interface SimulatedReplica {
   readonly replica: Replica;
-  /** The scheduler's decisions so far. */
+  /** The decisions so far. None repeats a step that was blocked or stuck in its predecessor. */
   readonly decisions: readonly SimulatedPlan[];
+  /** Describes the stops in a removed order, and the actions that stay held in the end. */
+  holdWarnings(this: void): readonly string[];
   /** @throws QuorateError if the state machine rejects the command */
   apply(this: void, commandOf: (about: CommandHeader) => Command): void;
   /**
-   * Runs the scheduler and simulates its transition. As in a real cluster, several changes in a row
-   * cause only one transition.
+   * Simulates the transitions until the cluster has settled. As in a real cluster, several changes
+   * in a row cause only one series of transitions.
    */
   settle(this: void): void;
 }
@@ -82,65 +77,56 @@ export function simulatedReplica(
   /** The CIB before the changes that the next transition is for. */
   let settled = start;
   const decisions: SimulatedPlan[] = [];
+  let holds: readonly Finding[] = [];
   let index = 0;
   const apply = (commandOf: (about: CommandHeader) => Command): void => {
     index += 1;
     const command = commandOf({ atMs: nowMs, requestId: `dry-run/${index}` });
-    const known = command.kind === "cleanup" ? readState(replica.cib, nowMs).resources : null;
     // Simulated actions change only the history
     seedLedger(replica);
     const { error } = applyCommand(replica, index, command);
     if (error !== null) throw new QuorateError(error.code as QuorateErrorCode, error.message);
-    // Unless the caller has set it, this replica does not have the cluster's feature level
-    if (replica.featureLevel < LOWEST_LEVEL)
-      replica.deletions = sparesUsers
-        ? []
-        : replica.deletions.map((one) => ({ ...one, sparesUsers: false }));
+    if (!sparesUsers) return;
     const { notes } = replica;
-    if (sparesUsers)
-      notes.formerOrders = notes.formerOrders.map((one) => ({ ...one, isBinding: false }));
-    if (known !== null) replica.cib = afterReprobe(replica.cib, known, nowMs);
+    replica.deletions = [];
+    notes.formerOrders = notes.formerOrders.map((order) => ({ ...order, isBinding: false }));
   };
-  const transition = (): void => {
-    const known = withStoppedNodes(replica.cib, replica);
-    const input = withFormerOrders(withDeleted(known, replica), replica);
+  const runTransitions = (isStopOfDeleted: boolean): void => {
     const state = settled === start ? startState : readState(settled, nowMs);
-    const facts = visibleFacts(state, factsOf(input));
-    const decision = planTransition(withFacts(input, facts), nowMs, "acted");
-    const fencing = decision.fencing.map((one) => {
-      const op = orderedAction(replica, one.node, one.op);
-      return op === "off" || op === "reboot" ? { ...one, op } : one;
-    });
-    const keptOrders = formerOrderTexts(decision.graph, configurationOf(input.root));
-    decisions.push({ ...decision, fencing, keptOrders });
-    const { root } = simulatePlan(input, decision, nowMs);
-    replica.cib = makeCib(withSection(root, configurationOf(replica.cib.root)));
-  };
-  const stopDeleted = (): void => {
-    transition();
-    // Dependents are blocked only until the deleted resources are gone
-    const stop = decisions.pop()!;
-    const actions = stop.actions.filter(({ task, blocked }) => !blocked || task === "Stop");
-    decisions.push({ ...stop, actions });
-  };
-  const runTransitions = (): void => {
-    const { deletions } = replica;
-    if (deletions.length > 0) {
-      stopDeleted();
-      seedLedger(replica);
+    const inputs: { readonly cib: Cib; readonly isDeleting: boolean }[] = [];
+    const input = (): Cib => {
+      const known = withStoppedNodes(replica.cib, replica);
+      const cib = withFormerOrders(withDeleted(known, replica), replica);
+      inputs.push({ cib, isDeleting: isStopOfDeleted || replica.deletions.length > 0 });
+      return cib;
+    };
+    const nextInput = ({ root }: Cib): Cib => {
+      replica.cib = makeCib(withSection(root, configurationOf(replica.cib.root)));
+      if (replica.deletions.length > 0) seedLedger(replica);
       updateDeletions(replica);
-      if (replica.deletions === deletions) return;
-    }
-    for (let count = 0; count < DECISIONS_MAX; count += 1) {
-      transition();
-      // The DC plans again once a failure is cleared, as after the correction of a parameter
-      const { needsFollowUp, graph } = decisions.at(-1)!;
-      if (!needsFollowUp && !graph.actions.some(({ task }) => task === "clear_failcount")) return;
-    }
+      return input();
+    };
+    const first = withFacts(input(), visibleFacts(state, factsOf(replica.cib)));
+    const { plans, last } = settlePlans(first, nowMs, { ranked: "acted", nextInput });
+    const shown = [...plans, last].map((plan, at): SimulatedPlan => {
+      const { cib, isDeleting } = inputs[at]!;
+      const fencing = plan.fencing.map((planned) => {
+        const op = orderedAction(replica, planned.node, planned.op);
+        return op === "off" || op === "reboot" ? { ...planned, op } : planned;
+      });
+      // Dependents are blocked only until the deleted resources are gone
+      const actions = plan.actions.filter(
+        ({ task, blocked }) => !isDeleting || !blocked || task === "Stop",
+      );
+      const keptOrders = formerOrderTexts(plan.graph, configurationOf(cib.root));
+      return { ...plan, fencing, actions, keptOrders };
+    });
+    holds = [...knownHolds(replica.cib, last), ...strandedFindings(shown.at(-1)!)];
+    decisions.push(...withoutRepeatedSteps(shown));
   };
   const settle = (): void => {
     if (index === 0) return;
-    runTransitions();
+    runTransitions(false);
     replica.notes.formerOrders = [];
     settled = replica.cib;
   };
@@ -148,22 +134,26 @@ export function simulatedReplica(
     const { root } = replica.cib;
     for (const operation of stops)
       apply((header) => ({ kind: "cib", ...header, by: "preview", operation }));
-    stopDeleted();
+    runTransitions(true);
     // The deletion was planned for the original version
     replica.cib = makeCib(withSection(root, child(replica.cib.root, "status")!));
   }
-  return { replica, decisions, apply, settle };
+  const holdWarnings = (): readonly string[] => [
+    ...decisions.flatMap(({ keptOrders }) => keptOrders),
+    ...holds.map(({ text }) => text),
+  ];
+  return { replica, decisions, holdWarnings, apply, settle };
 }
 
-/** Describes the stops in a removed order, and the actions that stay held in the end. */
-export function holdWarnings({
-  replica,
-  decisions,
-}: Pick<SimulatedReplica, "replica" | "decisions">): string[] {
-  const holds = decisions
-    .slice(-1)
-    .flatMap((plan) => [...knownHolds(replica.cib, plan), ...strandedFindings(plan)]);
-  return [...decisions.flatMap(({ keptOrders }) => keptOrders), ...holds.map(({ text }) => text)];
+/** Also omits the plan that ends the series, unless it is the only one. */
+function withoutRepeatedSteps(series: readonly SimulatedPlan[]): readonly SimulatedPlan[] {
+  const keyOf = ({ task, resource, from, to, blocked }: SummaryAction): string =>
+    `${task} ${configuredId(resource)} ${from} ${to} ${blocked}`;
+  return series.slice(0, Math.max(1, series.length - 1)).map((plan, at) => {
+    const { actions = [], stuck = [] } = series[at - 1] ?? {};
+    const open = new Set(actions.filter(({ blocked }) => blocked || stuck.length > 0).map(keyOf));
+    return { ...plan, actions: plan.actions.filter((step) => !open.has(keyOf(step))) };
+  });
 }
 
 /**
@@ -178,24 +168,8 @@ function replicaOf(cib: Cib, { nodes }: ClusterState, nowMs: number): Replica {
     const condition = unclean ? "lost" : online || pending ? "member" : "left";
     replica.nodes.set(name, { ...replica.nodes.get(name)!, condition });
   }
+  replica.featureLevel = factsOf(cib).featureLevel;
   // Without a `lastChange`, the replica would still be waiting for its initial CIB.
   replica.lastChange = { atMs: Math.max(1, nowMs), by: "" };
   return replica;
-}
-
-/**
- * Simulates the probes that follow a resource cleanup: each node finds that its resources are still
- * running.
- */
-function afterReprobe(cib: Cib, known: readonly ResourceState[], nowMs: number): Cib {
-  const now = new Map(readState(cib, nowMs).resources.map((one) => [one.id, one.runningOn]));
-  const forgotten = known.flatMap(({ id, role, runningOn }) =>
-    runningOn
-      .filter((node) => now.get(id)?.includes(node) !== true)
-      .map((node) => ({ resource: id, node, rc: role === "Promoted" ? 8 : 0 })),
-  );
-  return forgotten.reduce((before, found) => {
-    const injected = injectOperation(before, { ...found, task: "monitor", intervalMs: 0 }, nowMs);
-    return injected.ok ? injected.value.cib : before;
-  }, cib);
 }

@@ -14,8 +14,7 @@ import {
   surveyOf,
 } from "./cluster-survey.ts";
 import { nextNode } from "./run-nodes.ts";
-import { planTransition } from "../planning/plan-transition.ts";
-import { simulatePlan } from "../planning/simulate-plan.ts";
+import { settle } from "../planning/settle.ts";
 
 export interface RunPlan {
   /** In the expected order. */
@@ -61,9 +60,6 @@ interface Position {
   readonly turn: Parameters<typeof withRunMarks>[1]["turn"];
 }
 
-/** One decision may lead to another, for example a start to a promotion. */
-const DECISIONS_MAX = 4;
-
 export function planRun(start: Cib, nowMs: number, { nodes, dc }: PlanQuestion): RunPlan {
   const turns: PlannedTurn[] = [];
   const obstacles: string[] = [];
@@ -98,25 +94,22 @@ export function calmedAt(start: Cib, nowMs: number, { nodes, pending, turn }: Po
   const outcomes = nodes.map((node): RunNode => {
     return { node, outcome: pending.has(node) ? "pending" : "done", detail: "" };
   });
-  let cib = withRunMarks(start, { state: "running", nodes: outcomes, turn });
-  const started = new Set<string>();
-  for (let decisions = 1; ; decisions += 1) {
-    const decision = planTransition(cib, nowMs, "none");
-    const survey = surveyOf(cib, decision);
-    if (survey.busy === null || decisions === DECISIONS_MAX)
-      return { cib, survey, started: [...started] };
-    for (const { kind, task, resource, node } of decision.graph.actions) {
-      if (kind !== "rsc" || task !== "start") continue;
-      const id = configuredId(resource ?? "");
+  const marked = withRunMarks(start, { state: "running", nodes: outcomes, turn });
+  const { plans, last, cib } = settle(marked, nowMs);
+  const survey = surveyOf(cib, last);
+  const started = plans
+    .flatMap(({ graph }) => graph.actions)
+    .filter(({ kind, task }) => kind === "rsc" && task === "start")
+    .flatMap(({ resource, node }) => {
+      const id = configuredId(resource!);
       const service = survey.services.find(({ instances }) => instances.includes(id));
-      if (service !== undefined) started.add(`${service.resource} ${node}`);
-    }
-    cib = simulatePlan(cib, decision, nowMs);
-  }
+      return service === undefined ? [] : `${service.resource} ${node}`;
+    });
+  return { cib, survey, started: [...new Set(started)] };
 }
 
 function obstaclesOf(node: NodeName, before: ClusterSurvey, during: ClusterSurvey): string[] {
-  const holds = during.blockers.filter((one) => isHold(one) && one.node === node);
+  const holds = during.blockers.filter((blocker) => isHold(blocker) && blocker.node === node);
   if (holds.length > 0) return [`${node} cannot be drained. ${holds[0]!.text}`];
   const remaining = activeOnNode(during, node);
   const missing = missingInstances(expectedInstances(before), during, node);

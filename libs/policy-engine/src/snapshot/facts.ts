@@ -5,7 +5,7 @@
  * file reads it.
  */
 import { type Cib, child, makeElement, memoized, withAttribute, withSection } from "@quorate/cib";
-import type { NodeName, ResourceId, WallMs } from "@quorate/core";
+import { FEATURE_LEVEL, type NodeName, type ResourceId, type WallMs } from "@quorate/core";
 import type { PossibleCopy, Role } from "@quorate/interlock";
 
 export interface Place {
@@ -111,6 +111,8 @@ export interface UnconfirmedCopy extends Place {
 }
 
 export interface Facts extends LedgerFacts {
+  /** A dry run applies its commands at this level. */
+  readonly featureLevel: number;
   readonly doubtful: readonly ListedCopy[];
   /** The holders whose probes answer "not installed" or "invalid parameter". */
   readonly unconfirmed: readonly UnconfirmedCopy[];
@@ -134,6 +136,7 @@ export const NO_LEDGER_FACTS: LedgerFacts = {
 
 const NO_FACTS: Facts = {
   ...NO_LEDGER_FACTS,
+  featureLevel: FEATURE_LEVEL,
   doubtful: [],
   unconfirmed: [],
   lostRoles: [],
@@ -155,7 +158,7 @@ export function factsOf({ root }: Cib): Facts {
 /** Replaces the given facts, and keeps the others. */
 export function withFacts(cib: Cib, facts: Partial<Facts>): Cib {
   const status = child(cib.root, "status") ?? makeElement("status", {});
-  const known = Object.entries({ ...factsOf(cib), ...facts }).filter(([, all]) => all.length > 0);
+  const known = Object.entries({ ...factsOf(cib), ...facts }).filter(([, fact]) => (typeof fact === "number" ? fact !== FEATURE_LEVEL : fact.length > 0));
   const text = JSON.stringify(Object.fromEntries(known));
   if (text === (status.attributes[ATTRIBUTE] ?? "{}")) return cib;
   return { ...cib, root: withSection(cib.root, withAttribute(status, ATTRIBUTE, text)) };

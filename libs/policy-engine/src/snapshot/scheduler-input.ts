@@ -33,7 +33,8 @@ export function editableInput(replica: InputState, dc: DcView | null = null): Ci
   const known = withoutFailedLeaving(withoutPrivateAttributes(lastKnownCib(replica)), replica);
   const judged = withPossibleCopies(withRechecks(known, replica.notes.rechecks), replica);
   const cib = withStoppedNodes(judged, replica);
-  return withFacts(cib, { ...ledgerFacts(replica, dc), ...roleFacts(replica) });
+  const { featureLevel } = replica;
+  return withFacts(cib, { featureLevel, ...ledgerFacts(replica, dc), ...roleFacts(replica) });
 }
 
 /** Returns the scheduler's input as it would be after the node's loss was committed. */

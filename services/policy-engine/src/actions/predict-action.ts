@@ -4,7 +4,6 @@ import {
   describeSteps,
   readinessWarnings,
   simulatedReplica,
-  holdWarnings,
 } from "@quorate/policy-engine";
 import { type StatusChange, statusCommand } from "./status-changes.ts";
 
@@ -25,7 +24,7 @@ export interface Prediction {
 
 export function predictAction(cib: Cib, nowMs: number, job: PredictionJob): Prediction {
   const { operation, statuses, checksReadiness } = job;
-  const { replica, decisions, apply, settle } = simulatedReplica(cib, nowMs, job);
+  const { replica, decisions, holdWarnings, apply, settle } = simulatedReplica(cib, nowMs, job);
   const by = "preview";
   if (operation !== null) apply((header) => ({ kind: "cib", ...header, by, operation }));
   for (const status of statuses) apply((header) => statusCommand(status, { ...header, by }));
@@ -33,7 +32,7 @@ export function predictAction(cib: Cib, nowMs: number, job: PredictionJob): Pred
   return {
     steps: decisions.flatMap(describeSteps),
     warnings: [
-      ...holdWarnings({ replica, decisions }),
+      ...holdWarnings(),
       ...(checksReadiness ? readinessWarnings(cib, replica.cib, nowMs) : []),
     ],
   };

@@ -27,7 +27,7 @@ export interface SchedulerClient {
   /**
    * Requests a scheduler decision. Within the time limit, the engine gets a `scheduled` or
    * `scheduleFailed` input with the same token. `about` is stored with the decision in the history.
-   * If `about` is null, the decision is not stored.
+   * If `about` is null, the decision is not stored, and neither is an empty confirmation.
    */
   ask(token: number, cib: Cib, wallMs: number, about?: DecisionAbout | null): void;
   /** Requests a warm-up run (see warm-up.ts). There is no reply. */
@@ -64,6 +64,8 @@ class ThreadClient {
   readonly #open: Map<number, TimeLimit> = new Map();
   /** The messages to and from the current thread. The time limits of `#open` bound them. */
   readonly #transfers = new SlicedWork();
+  /** Shared with the thread, which abandons a confirmation once this token is another one. */
+  readonly #newestToken = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   /** The worker thread. Null after a failure, until the next request starts a new thread. */
   #thread: WorkerHandle<ScheduleRequest> | null = null;
   /** The CIB last sent to the thread, or null if none was sent yet. */
@@ -79,6 +81,7 @@ class ThreadClient {
 
   ask(token: number, cib: Cib, wallMs: number, about: DecisionAbout | null): void {
     if (this.#closed) return;
+    if (about !== null) Atomics.store(this.#newestToken, 0, token);
     const { timeoutMs } = this.#options;
     const onExpiry = (): void => this.#replace(`it took more than ${timeoutMs} ms`);
     this.#open.set(token, new TimeLimit(timeoutMs, { onExpiry }));
@@ -135,7 +138,7 @@ class ThreadClient {
           import.meta.url,
         ),
       name: "scheduler",
-      data: null,
+      data: this.#newestToken,
       youngMb: YOUNG_MB,
       onMessage: (reply) => this.#transfers.add(this.#receive(reply)),
       onExit: ({ code, error }) => {

@@ -2,12 +2,13 @@
  * Entry point of the scheduler's worker thread, which keeps large decisions from delaying Raft or
  * heartbeats.
  */
-import { parentPort } from "node:worker_threads";
+import { parentPort, workerData } from "node:worker_threads";
 import { type Cib, type TreeDifference, type XmlElement, withDifference } from "@quorate/cib";
 import {
   type DecisionAbout,
   type Plan,
   decisionInBrief,
+  hasNewOperations,
   planTransition,
   serviceOutlook,
 } from "@quorate/policy-engine";
@@ -47,6 +48,9 @@ export type ScheduleReply =
   /** The scheduler failed on this CIB. */
   | { readonly token: number; readonly decision: null; readonly problem: string };
 
+/** The token of the DC's newest request, which the client sets before it sends that request. */
+const newestToken = workerData as Int32Array;
+
 yieldToMainThread();
 const collect = tuneGarbageCollector();
 compactHeapWhenIdle();
@@ -62,7 +66,12 @@ parentPort?.on("message", (request: ScheduleRequest) => {
     cib = receive(request.cib);
   if (request.kind === "warmUp") return warmUp.run(cib, wallMs);
   const { token, about } = request;
-  const decision = decide(cib, wallMs);
+  const isConfirmation = about?.isConfirmation === true;
+  // A confirmation must not delay the next decision, which may be that after a lost node
+  const decision = decide(cib, wallMs, () => {
+    if (isConfirmation && Atomics.load(newestToken, 0) !== token)
+      throw new Error("a newer request has replaced this one");
+  });
   reply(
     "problem" in decision
       ? { token, decision: null, problem: decision.problem }
@@ -74,8 +83,9 @@ parentPort?.on("message", (request: ScheduleRequest) => {
           }),
         },
   );
+  if (about === null || "problem" in decision) return;
   // Build the record after the reply, so that it does not delay the decision
-  if (about !== null && !("problem" in decision))
+  if (!isConfirmation || hasNewOperations(decision.graph, null))
     void recordDecision({ cib, wallMs, about, decision }).then((record) => reply({ record }));
 });
 
@@ -88,9 +98,10 @@ function receive({ difference, version }: CibMessage): Cib {
   return { root, version };
 }
 
-function decide(cib: Cib, wallMs: number): Plan | { readonly problem: string } {
+function decide(cib: Cib, wallMs: number, checkpoint: () => void): Plan | { readonly problem: string } {
   try {
-    return planTransition(cib, wallMs, "acted");
+    checkpoint();
+    return planTransition(cib, wallMs, "acted", { checkpoint });
   } catch (error) {
     return {
       problem:

@@ -22,7 +22,7 @@ export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
   const each = Math.max(CANDIDATES_EACH_MIN, Math.floor(CANDIDATES_MAX / acted.size));
   const trimmed = (assignment: Assignment): Assignment => {
     const alternative = firstAlternative(assignment);
-    const candidates = assignment.candidates.filter((one, at) => at < each || one === alternative);
+    const candidates = assignment.candidates.filter((candidate, at) => at < each || candidate === alternative);
     return { ...assignment, candidates };
   };
   const unmanaged = (decision.state?.resources ?? [])
@@ -37,7 +37,6 @@ export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
     held,
     postponed,
     ...(heldProbes.length > 0 && { heldProbes }),
-    ...(decision.needsFollowUp === true && { needsFollowUp: true }),
     ...(unmanaged.length > 0 && { state: { resources: unmanaged } }),
   };
 }

@@ -48,7 +48,7 @@ import { withoutStaleAbsences } from "./unverified-states.ts";
 export interface ExecutorsPorts {
   readonly emit: (effect: DcEffect) => void;
   /** Requests a scheduler run. */
-  readonly want: (why: string) => void;
+  readonly requestDecision: (why: string) => void;
   /** Receives the outcome of each command. */
   readonly transitions: Pick<
     TransitionController,
@@ -254,7 +254,7 @@ export class Executors {
     this.#joining.delete(node);
     if (!accepted) return;
     this.#joined.add(node);
-    this.#options.ports.want(`${node} joined`);
+    this.#options.ports.requestDecision(`${node} joined`);
   }
 
   /** Call when a `cleanup` entry was applied. */
@@ -371,7 +371,7 @@ export class Executors {
     this.#joined.delete(node);
     this.#joining.delete(node);
     ports.transitions.onNodeGone(node, time);
-    ports.want(`the executor of ${node} restarted`);
+    ports.requestDecision(`the executor of ${node} restarted`);
   }
 
   /**

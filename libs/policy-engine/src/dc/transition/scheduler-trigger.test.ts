@@ -66,7 +66,7 @@ test("other triggers do not wait for the batch", () => {
   harness.run(2_000, {
     1_000: changeAt(1_000, "a change"),
     1_010: changeAt(1_010, "another"),
-    1_020: (schedulerTrigger) => schedulerTrigger.want("node2 was lost"),
+    1_020: (schedulerTrigger) => schedulerTrigger.request("node2 was lost"),
   });
   expect(harness.asked).toEqual(["0 a new DC takes over", "1000 a change", "1020 node2 was lost"]);
 });
@@ -80,5 +80,5 @@ test("a change during a scheduler run invalidates its decision at once", () => {
   const time = { nowMs: 1_000, wallMs: 1_000 };
   schedulerTrigger.ask({ cib: emptyCib(), transition: 1 }, time);
   schedulerTrigger.onChange("maintenance", false, time);
-  expect(schedulerTrigger.wanted).toBe("maintenance");
+  expect(schedulerTrigger.reason).toBe("maintenance");
 });

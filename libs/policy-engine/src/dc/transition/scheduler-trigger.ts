@@ -1,7 +1,7 @@
 /** Decides when to run the scheduler, and handles the scheduler's decision or failure. */
 import type { Cib } from "@quorate/cib";
 import type { SessionId, Time } from "@quorate/core";
-import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
+import type { DcEffect, DecisionCause, DecisionInBrief } from "../../io/effects.ts";
 import { ownAlarm } from "@quorate/replica";
 import { nextDateSpecCheck } from "../../snapshot/rule-times.ts";
 
@@ -11,6 +11,7 @@ const UNDECIDED_PAUSE_MS = 10_000;
  * burst of changes would otherwise keep a processor busy.
  */
 const CHANGES_EVERY_MS = 250;
+const CONFIRMATION = "the last transition may have made more actions possible";
 
 export interface SchedulerTriggerOptions {
   readonly session: SessionId;
@@ -21,8 +22,9 @@ export interface SchedulerTriggerOptions {
 
 export class SchedulerTrigger {
   readonly #options: SchedulerTriggerOptions;
-  #wanted: string | null = "a new DC takes over";
-  #asked: { readonly token: number; readonly trigger: string } | null = null;
+  #reason: string | null = "a new DC takes over";
+  #isConfirmationDue = false;
+  #asked: { readonly token: number; readonly cause: DecisionCause } | null = null;
   /** The time of the next attempt after a scheduler failure, or null if the last run succeeded. */
   #undecidedUntilMs: number | null = null;
   /** When a rule of the last decision may change its result, in wall time. */
@@ -38,26 +40,35 @@ export class SchedulerTrigger {
     this.#options = options;
   }
 
-  /** The reason why the scheduler must run, or null if no run is needed. */
-  get wanted(): string | null {
-    return this.#wanted;
+  /** The reason why the current plan is outdated, or null. */
+  get reason(): string | null {
+    return this.#reason;
+  }
+
+  get isRequested(): boolean {
+    return this.#reason !== null || this.#isConfirmationDue;
   }
 
   get hasFailed(): boolean {
     return this.#undecidedUntilMs !== null;
   }
 
-  /** True if no scheduler run is wanted, delayed or in progress. */
+  /** True if no scheduler run is requested, delayed or in progress. */
   get isIdle(): boolean {
-    return this.#wanted === null && this.#changed === null && this.#asked === null;
+    return !this.isRequested && this.#changed === null && this.#asked === null;
   }
 
   /**
    * Requests a scheduler run. If several requests arrive before the run, the first `why` is
    * recorded as the run's trigger.
    */
-  want(why: string): void {
-    this.#wanted ??= why;
+  request(why: string): void {
+    this.#reason ??= why;
+  }
+
+  /** Requests the run that follows a complete transition. Any other run serves as well. */
+  requestConfirmation(): void {
+    this.#isConfirmationDue = true;
   }
 
   /**
@@ -68,63 +79,66 @@ export class SchedulerTrigger {
   onChange(why: string, isActing: boolean, { nowMs }: Time): void {
     const mustWait = !isActing && this.#asked === null;
     if (mustWait && nowMs - this.#askedAtMs < CHANGES_EVERY_MS) this.#changed ??= why;
-    else this.want(why);
+    else this.request(why);
   }
 
   tick({ nowMs, wallMs }: Time): void {
     if (this.#changed !== null && nowMs - this.#askedAtMs >= CHANGES_EVERY_MS) {
-      this.want(this.#changed);
+      this.request(this.#changed);
       this.#changed = null;
     }
     if (wallMs < this.#recheckAtMs) return;
     this.#recheckAtMs = Number.POSITIVE_INFINITY;
-    this.want("a time-based rule is due");
+    this.request("a time-based rule is due");
   }
 
-  /** True if a scheduler run is wanted and may start now. */
+  /** True if a requested run may start now. It does not wait for a confirmation, but replaces it. */
   isDue({ nowMs }: Time): boolean {
-    return this.#wanted !== null && this.#asked === null && nowMs >= (this.#undecidedUntilMs ?? 0);
+    const isFree = this.#asked === null || this.#asked.cause.isConfirmation;
+    return this.isRequested && isFree && nowMs >= (this.#undecidedUntilMs ?? 0);
   }
 
   /** Starts a scheduler run. `transition` is the number that the resulting transition will get. */
   ask({ cib, transition }: { cib: Cib; transition: number }, { nowMs, wallMs }: Time): void {
     const { emit, nextToken } = this.#options;
-    const trigger = this.#wanted ?? "";
+    const reason = this.#reason ?? this.#changed;
+    const cause = { trigger: reason ?? CONFIRMATION, isConfirmation: reason === null };
     const token = nextToken();
-    this.#asked = { token, trigger };
-    this.#wanted = null;
+    this.#asked = { token, cause };
+    this.#reason = null;
     this.#changed = null;
-    this.#askedAtMs = nowMs;
+    this.#isConfirmationDue = false;
+    if (reason !== null) this.#askedAtMs = nowMs;
     this.#recheckAtMs = nextDateSpecCheck(cib, wallMs) ?? Number.POSITIVE_INFINITY;
-    emit({ kind: "schedule", token, cib, wallMs, about: { trigger, transition } });
+    emit({ kind: "schedule", token, cib, wallMs, about: { ...cause, transition } });
   }
 
   /**
-   * Handles the scheduler's decision. Returns the reason for the scheduler run, or null if the
+   * Handles the scheduler's decision. Returns the cause of the scheduler run, or null if the
    * decision is no longer awaited.
    */
-  onDecision(token: number, decision: DecisionInBrief): string | null {
-    const trigger = this.#takeAnswer(token);
-    if (trigger === null) return null;
+  onDecision(token: number, decision: DecisionInBrief): DecisionCause | null {
+    const cause = this.#takeAnswer(token);
+    if (cause === null) return null;
     this.#undecidedUntilMs = null;
     this.#recheckAtMs = Math.min(
       this.#recheckAtMs,
       decision.graph.recheckAtMs ?? this.#recheckAtMs,
     );
     const { emit } = this.#options;
-    for (const message of decision.warnings) {
+    for (const message of cause.isConfirmation ? [] : decision.warnings) {
       emit({ kind: "log", level: "warn", message, fields: {} });
     }
-    return trigger;
+    return cause;
   }
 
   /**
    * Retries the scheduler after a pause. Only the first of a series of failures raises an event.
    */
   onFailure(token: number, why: string, time: Time): void {
-    const trigger = this.#takeAnswer(token);
-    if (trigger === null) return;
-    this.want(trigger);
+    const trigger = this.#takeAnswer(token)?.trigger;
+    if (trigger === undefined) return;
+    this.request(trigger);
     const { emit, session } = this.#options;
     const message = "the scheduler failed; resources stay as they are until it succeeds";
     emit({ kind: "log", level: "error", message, fields: { why } });
@@ -149,10 +163,10 @@ export class SchedulerTrigger {
     this.#undecidedUntilMs = time.nowMs + UNDECIDED_PAUSE_MS;
   }
 
-  #takeAnswer(token: number): string | null {
+  #takeAnswer(token: number): DecisionCause | null {
     if (this.#asked?.token !== token) return null;
-    const { trigger } = this.#asked;
+    const { cause } = this.#asked;
     this.#asked = null;
-    return trigger;
+    return cause;
   }
 }

@@ -17,10 +17,10 @@ import type { FenceReply } from "@quorate/fencing-gateway";
 import type { Refusal } from "@quorate/interlock";
 import type { Action, Graph } from "@quorate/transition";
 import { type Command, type Replica, configuredId, resourceIndex } from "@quorate/replica";
-import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
+import type { DcEffect, DecisionCause, DecisionInBrief } from "../../io/effects.ts";
 import type { WorkInProgress } from "../../problems/awaited-work.ts";
-import { FollowUps } from "./follow-ups.ts";
-import { awaitingProbes, clearedHistory, correctedResources } from "./cleared-history.ts";
+import { PlanSeries } from "./plan-series.ts";
+import { awaitingProbes, correctedResources } from "./corrected-resources.ts";
 import type { CommandBody } from "./executor-link.ts";
 import { DcFencing, type FenceCompletion } from "../fencing/dc-fencing.ts";
 import type { DcFencingContext, LocalDistrust } from "../fencing/fence-operation.ts";
@@ -40,8 +40,7 @@ import { applyGraphPasses } from "./graph-passes.ts";
 import { RestartPauses } from "../../resource-state/restart-pause.ts";
 import { StartDelays } from "./start-delays.ts";
 import { topOf } from "../../resource-state/related-resources.ts";
-import { unmonitoredPromotion } from "./unmonitored-promotion.ts";
-import { TransitionRun } from "./transition-run.ts";
+import { type RunEnd, TransitionRun } from "./transition-run.ts";
 import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
 import { PendingNotifications } from "./pending-notifications.ts";
 import { DcInterlock } from "./dc-interlock.ts";
@@ -52,8 +51,9 @@ import type { LastHeartbeats } from "../fencing/watchdog-countdown.ts";
 
 export interface TransitionControllerPorts {
   readonly emit: (effect: DcEffect) => void;
-  /** Requests a scheduler run. */
-  readonly want: (why: string) => void;
+  readonly requestDecision: (why: string) => void;
+  /** Requests the decision that follows a complete transition. */
+  readonly requestConfirmation: () => void;
   readonly command: (node: NodeName, tag: string, body: CommandBody, time: Time) => void;
   /** Lets a node leave once its resources have moved away. */
   readonly leave: (node: NodeName, time: Time) => void;
@@ -79,9 +79,8 @@ export interface RunContext {
   readonly awaitsAdmission?: DcFencingContext["awaitsAdmission"];
 }
 
-export interface NewRun {
+export interface NewRun extends DecisionCause {
   readonly decision: DecisionInBrief;
-  readonly trigger: string;
   readonly term: number;
 }
 
@@ -112,14 +111,12 @@ export class TransitionController {
   #ended: OpenOperation[] = [];
   /** True while the scheduler is running. */
   #asked = false;
-  /** The CIB from which the last decision was made. */
-  #planned: Cib;
   #transition = 0;
   /** The top-level resources whose actions in the last decision were held back. */
   #held: Reconciled["held"] = new Set();
   /** The configured resources of which the current transition deletes a history. */
   #corrected: readonly string[] = [];
-  readonly #followUps = new FollowUps();
+  #series = new PlanSeries();
   /** Why the last transition that ran to its end has failed. Null if it succeeded. */
   #lastFailure: string | null = null;
 
@@ -129,7 +126,6 @@ export class TransitionController {
     this.#publisher = new PendingPublisher(options.replica);
     this.#interlock = new DcInterlock(options.replica);
     this.#settlement = new Settlement(options.replica);
-    this.#planned = options.replica.cib;
     this.#pendingNotifications = new PendingNotifications(options.replica);
   }
 
@@ -139,6 +135,11 @@ export class TransitionController {
 
   get refusals(): readonly Refusal[] {
     return this.#interlock.refusals;
+  }
+
+  /** True if each transition has led to another one for too long. */
+  get isUnsettled(): boolean {
+    return this.#series.isEndless;
   }
 
   /** True if no fencing is queued or in progress. */
@@ -214,6 +215,7 @@ export class TransitionController {
     this.#asked = false;
     this.#transition = 0;
     this.#held = new Set();
+    this.#series = new PlanSeries();
     this.#interlock = new DcInterlock(this.#options.replica);
     this.#settlement = new Settlement(this.#options.replica);
     this.#fencing.abandon();
@@ -226,10 +228,8 @@ export class TransitionController {
   schedulerInput({ wallMs }: Time, silent: SilentNodes = ALL_RESPOND): Cib {
     this.#asked = true;
     this.#ended = [];
-    const { replica } = this.#options;
     this.#deletions.onInput();
     this.#settlement.onInput();
-    this.#planned = replica.cib;
     const input = this.#interlock.onInput(this.#input(silent), wallMs);
     return withPending(input, this.#leftover, wallMs);
   }
@@ -257,7 +257,7 @@ export class TransitionController {
     return `${this.#options.session}-${term}`;
   }
 
-  start({ decision, trigger, term }: NewRun, time: Time): void {
+  start({ decision, trigger, isConfirmation, term }: NewRun, time: Time): void {
     const { replica, ports, nodeActionLimit } = this.#options;
     const ended = this.#ended;
     this.#ended = [];
@@ -269,15 +269,15 @@ export class TransitionController {
       ended,
       pendingNotifications: this.#pendingNotifications,
     });
-    if ("outdatedBy" in plan) return ports.want(`${textOf(plan.outdatedBy.operation)} ended`);
+    if ("outdatedBy" in plan) return ports.requestDecision(`${textOf(plan.outdatedBy.operation)} ended`);
     const { graph } = plan;
     const postponed = (decision.postponed ?? []).map((id) => topOf(replica, id));
     this.#held = new Set([...plan.held, ...postponed]);
     this.#settlement.onPlan(decision, plan);
     this.#interlock.onPlan(plan.refusals);
-    if (!graph.actions.some(({ kind }) => kind !== "pseudo")) {
+    if (!this.#series.onPlan(graph, isConfirmation)) {
       if (this.#held.size === 0) this.#lastFailure = null;
-      return this.#followUps.onEmptyPlan();
+      return;
     }
     this.#leftover = plan.left;
     this.#transition = this.nextTransition;
@@ -315,10 +315,9 @@ export class TransitionController {
     });
     this.#run = run;
     this.#corrected = correctedResources(graph, replica);
-    this.#followUps.onPlan(decision.needsFollowUp === true);
     this.#interlock.guard(run, plan.heldProbes, () => this.#leftover);
     run.begin(time);
-    for (const [id, one] of plan.adopted) if (ended.includes(one)) run.actionSucceeded(id, time);
+    for (const [id, adopted] of plan.adopted) if (ended.includes(adopted)) run.actionSucceeded(id, time);
   }
 
   /**
@@ -335,7 +334,7 @@ export class TransitionController {
    * Advances the transition, fencing and unfencing. Proposes the outcome of a finished transition.
    */
   advance(context: RunContext, time: Time): void {
-    const { ports, replica } = this.#options;
+    const { ports } = this.#options;
     this.#run?.tick(time);
     const transition = this.#run?.transition ?? this.#transition;
     this.#follow(this.#fencing.advance(this.#context(context), time, transition), time);
@@ -348,23 +347,23 @@ export class TransitionController {
     if (doubt !== null) this.#decideAgain(doubt, time);
     const corrected = this.#run?.end === null ? awaitingProbes(this.#corrected, this.#run) : null;
     if (corrected !== null) this.#decideAgain(`the history of ${corrected} was deleted`, time);
-    if (this.#deletions.outdatesPlan(run?.end === null)) ports.want("a deleted resource stopped");
-    if (run === null || run.end === null) return;
-    const { outcome, detail, hasCycle = false } = run.end;
+    if (this.#deletions.outdatesPlan(run?.end === null)) ports.requestDecision("a deleted resource stopped");
+    if (run !== null && run.end !== null) this.#finish(run.graph, run.end, time);
+    if (this.#series.takeDue(time.nowMs)) ports.requestConfirmation();
+  }
+
+  #finish(graph: Graph, end: RunEnd, time: Time): void {
+    const { outcome, detail, hasCycle = false } = end;
     const isRepeated = outcome === "failed" && detail === this.#lastFailure;
     this.#lastFailure = outcome === "failed" ? detail : null;
     // One cause raises one warning, however often the transition is retried
     this.#close(
-      isRepeated ? { outcome: "aborted", detail: `failed again: ${detail}` } : run.end,
+      isRepeated ? { outcome: "aborted", detail: `failed again: ${detail}` } : end,
       time,
     );
     // The same input would give the same cycle, at once and without end
-    if (outcome === "failed" && !(isRepeated && hasCycle)) ports.want(detail);
-    const cleared = clearedHistory(run.graph, { planned: this.#planned, current: replica.cib });
-    const why = cleared ?? unmonitoredPromotion(run.graph);
-    const needsFollowUp = this.#followUps.isDue(run.graph, outcome === "complete");
-    if (why !== null) ports.want(why);
-    else if (needsFollowUp) ports.want("the last transition may have made more actions possible");
+    if (outcome === "failed" && !(isRepeated && hasCycle)) this.#options.ports.requestDecision(detail);
+    if (outcome === "complete") this.#series.onComplete(graph, time.nowMs);
   }
 
   /**
@@ -395,7 +394,7 @@ export class TransitionController {
 
   /** A transition that has just ended keeps its outcome. */
   #decideAgain(why: string, time: Time): void {
-    this.#options.ports.want(why);
+    this.#options.ports.requestDecision(why);
     if (this.#run?.end === null) this.abort(why, time);
   }
 
@@ -411,55 +410,55 @@ export class TransitionController {
     if (this.#run !== null) this.#decideAgain(`${node} joined`, time);
     const known = [...this.#leftover, ...(this.#run?.open ?? [])];
     const found = operations.map((operation) => ({ node, operation, tag: null }));
-    const completions = found.filter((one) => !known.some((other) => isSame(one, other)));
+    const completions = found.filter((open) => !known.some((other) => isSame(open, other)));
     this.#leftover = [...this.#leftover, ...completions];
   }
 
   /** Handles a committed result: continues the transition, or requests a new decision. */
   onResult(node: NodeName, result: OperationResult, time: Time): void {
     const { replica } = this.#options;
-    const { want } = this.#options.ports;
+    const { requestDecision } = this.#options.ports;
     const what = `${textOf(result.operation)} on ${node}`;
     if (outdatesPlan(result)) {
       const why = `${result.operation.resource} was probed on ${node}`;
-      want(why);
+      requestDecision(why);
       this.abort(why, time);
     }
     if (INTERIM_META in result.operation.meta) this.#decideAgain(`${what} ended`, time);
     // A failed notification changes nothing, and a new transition would only repeat it
     if (isFailure(result) && result.operation.task !== "notify") {
-      want(`${what} failed`);
+      requestDecision(`${what} failed`);
       this.#pendingNotifications.onFailure(node, result);
     }
     if (this.#run?.onResult(result, time) === true) return;
-    const one = this.#takeLeftover(node, result);
-    if (one === null && result.status === "cancelled") {
+    const open = this.#takeLeftover(node, result);
+    if (open === null && result.status === "cancelled") {
       // A decision that was made meanwhile took the monitor for active, and may need it again
       const isUnforeseen =
         result.exitReason === CANCELLED_BY_DC && !this.#isCancelling(node, result);
-      return isUnforeseen ? want(`${what} was cancelled`) : undefined;
+      return isUnforeseen ? requestDecision(`${what} was cancelled`) : undefined;
     }
-    if (one === null) return want(`${what} returned a late result`);
+    if (open === null) return requestDecision(`${what} returned a late result`);
     // The scheduler cancels monitors in maintenance mode, but only those that have a result
-    if (one.operation.intervalMs > 0 && mayBeInMaintenance(replica.cib, node))
-      return want(`${what} began in maintenance mode`);
-    if (!decidesState(one.operation)) return;
-    if (this.#asked && result.status !== "cancelled") this.#ended.push(one);
-    else want(`${what} ended`);
+    if (open.operation.intervalMs > 0 && mayBeInMaintenance(replica.cib, node))
+      return requestDecision(`${what} began in maintenance mode`);
+    if (!decidesState(open.operation)) return;
+    if (this.#asked && result.status !== "cancelled") this.#ended.push(open);
+    else requestDecision(`${what} ended`);
   }
 
   /** True if the running transition cancels a recurring operation of this resource on the node. */
   #isCancelling(node: NodeName, { operation }: OperationResult): boolean {
     return (this.#run?.graph.actions ?? []).some(
-      (one) => one.task === "cancel" && one.node === node && one.resource === operation.resource,
+      (action) => action.task === "cancel" && action.node === node && action.resource === operation.resource,
     );
   }
 
   #takeLeftover(node: NodeName, { operation }: OperationResult): OpenOperation | null {
-    const one = this.#leftover.find((other) => isSame(other, { node, operation }));
-    if (one === undefined) return null;
-    this.#leftover = this.#leftover.filter((other) => other !== one);
-    return one;
+    const open = this.#leftover.find((other) => isSame(other, { node, operation }));
+    if (open === undefined) return null;
+    this.#leftover = this.#leftover.filter((other) => other !== open);
+    return open;
   }
 
   onTaken(tag: string, time: Time): void {
@@ -467,16 +466,16 @@ export class TransitionController {
     // Stop tracking a monitor with a start-delay, because the monitor's first result may never
     // arrive
     this.#leftover = this.#leftover.filter(
-      (one) => one.tag !== tag || !hasDelayedFirstRun(one.operation),
+      (open) => open.tag !== tag || !hasDelayedFirstRun(open.operation),
     );
   }
 
   onRefused(tag: string, detail: string, time: Time): void {
     this.#run?.onRefused(tag, detail, time);
-    const refused = this.#leftover.find((one) => one.tag === tag);
+    const refused = this.#leftover.find((open) => open.tag === tag);
     if (refused === undefined) return;
-    this.#leftover = this.#leftover.filter((one) => one !== refused);
-    this.#options.ports.want(`${textOf(refused.operation)} was refused`);
+    this.#leftover = this.#leftover.filter((open) => open !== refused);
+    this.#options.ports.requestDecision(`${textOf(refused.operation)} was refused`);
   }
 
   /**
@@ -485,9 +484,9 @@ export class TransitionController {
    */
   onNodeGone(node: NodeName, time: Time): void {
     // The transition would continue past a failed notification, with commands that get lost
-    if (this.#run?.open.some((one) => one.node === node) === true)
+    if (this.#run?.open.some((open) => open.node === node) === true)
       this.abort(`the operations on ${node} were interrupted`, time);
-    this.#leftover = this.#leftover.filter((one) => one.node !== node);
+    this.#leftover = this.#leftover.filter((open) => open.node !== node);
     this.#run?.onNodeGone(node, time);
   }
 
@@ -552,7 +551,7 @@ export class TransitionController {
     }
   }
 
-  #close({ outcome, detail }: NonNullable<TransitionRun["end"]>, { wallMs: atMs }: Time): void {
+  #close({ outcome, detail }: RunEnd, { wallMs: atMs }: Time): void {
     const transition = this.#run?.transition ?? 0;
     if (this.#run !== null) this.#pendingNotifications.onEnd(this.#run);
     this.#settlement.onUnfinished([...(this.#run?.unfinished ?? []), ...this.refusals]);
@@ -566,7 +565,7 @@ export class TransitionController {
     const { ports } = this.#options;
     const doubt = this.#interlock.doubtBeforeLeave(node);
     if (doubt === null) ports.leave(node, time);
-    else ports.want(doubt);
+    else ports.requestDecision(doubt);
   }
 
   #waitMs(action: Action, time: Time): number {
@@ -603,9 +602,9 @@ export class TransitionController {
     time: Time,
     done: "fenced" | "unfenced" = "fenced",
   ): void {
-    const { want } = this.#options.ports;
-    if (!succeeded) want(`${done === "fenced" ? "fencing" : "unfencing"} failed: ${detail}`);
-    else if (actionId === null) want(`${target} was ${done}`);
+    const { requestDecision } = this.#options.ports;
+    if (!succeeded) requestDecision(`${done === "fenced" ? "fencing" : "unfencing"} failed: ${detail}`);
+    else if (actionId === null) requestDecision(`${target} was ${done}`);
     if (actionId === null) return;
     if (this.#run?.graph.actions[actionId]?.meta[INTERIM_META] !== undefined && succeeded)
       return this.#decideAgain(`${target} was ${done}`, time);

@@ -14,6 +14,7 @@ import type { CommandBody } from "./executor-link.ts";
 import {
   type OperationAction,
   actionIdOf,
+  cancelledBy,
   isOperation,
   operationOf,
   transitionKey,
@@ -80,7 +81,7 @@ export class TransitionRun {
   }) {
     this.transition = options.transition;
     this.trigger = options.trigger;
-    this.#walk = new Walk(options.graph, options.nodeActionLimit, (one) => this.#quick.has(one));
+    this.#walk = new Walk(options.graph, options.nodeActionLimit, (action) => this.#quick.has(action));
     this.#session = options.session;
     this.#replica = options.replica;
     this.#ports = options.ports;
@@ -273,10 +274,7 @@ export class TransitionRun {
     this.#sent.add(action.id);
     const command = (body: CommandBody): void => this.#ports.command(node, tag, body, time);
     if (action.task === "cancel") {
-      const task = action.meta["operation"] ?? "monitor";
-      const intervalMs =
-        action.intervalMs > 0 ? action.intervalMs : Number(action.meta["interval"] ?? "0");
-      command({ kind: "cancel", resource, task, intervalMs });
+      command({ kind: "cancel", resource, ...cancelledBy(action) });
     } else if (action.task === "delete") {
       command({ kind: "forget", resource });
     } else {
