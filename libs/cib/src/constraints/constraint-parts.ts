@@ -15,10 +15,40 @@ export interface NamedPrimitive {
 
 const CONTAINERS = ["group", "clone", "master", "bundle"];
 
-export function constraintsNamed(configuration: XmlElement, name: string): readonly XmlElement[] {
-  const constraints = child(configuration, "constraints");
-  return constraints === null ? [] : children(constraints, name);
+export function constraintsNamed(
+  configuration: XmlElement,
+  ...names: readonly string[]
+): readonly XmlElement[] {
+  const constraints = child(configuration, "constraints")?.children ?? [];
+  return constraints.filter(({ name }) => names.includes(name));
 }
+
+/**
+ * Returns the resources that a constraint names, with each tag or template replaced by its members.
+ * It ignores patterns, and sets that are given by `id-ref`.
+ */
+export function resourcesNamedBy(
+  configuration: XmlElement,
+  constraint: XmlElement,
+): readonly string[] {
+  const sides = ["first", "then", "rsc", "with-rsc"].flatMap(
+    (name) => constraint.attributes[name] ?? [],
+  );
+  const members = membersByName(configuration);
+  return [...sides, ...constraint.children.flatMap(membersOf)].flatMap(
+    (name) => members.get(name) ?? name,
+  );
+}
+
+const membersByName = memoized((configuration): ReadonlyMap<string, readonly string[]> => {
+  const resources = child(configuration, "resources")?.children ?? [];
+  const derived = resources
+    .filter(({ name }) => name === "template")
+    .map((template) => [idOf(template), primitivesNamed(configuration, [idOf(template)])] as const)
+    .filter(([, primitives]) => primitives.length > 0)
+    .map(([template, primitives]) => [template, primitives.map(({ id }) => id)] as const);
+  return new Map([...derived, ...readTags(configuration)]);
+});
 
 export function membersOf(set: XmlElement): readonly string[] {
   return children(set, "resource_ref").map(idOf);
@@ -41,7 +71,7 @@ const primitivesByName = memoized((configuration): ReadonlyMap<string, NamedPrim
   const byName = new Map<string, NamedPrimitive[]>();
   const visit = (element: XmlElement, path: readonly XmlElement[]): void => {
     if (CONTAINERS.includes(element.name))
-      for (const one of element.children) visit(one, [...path, one]);
+      for (const inner of element.children) visit(inner, [...path, inner]);
     if (element.name !== "primitive") return;
     const primitive = { id: idOf(element), top: path[0]! };
     for (const name of path.map(idOf).concat(element.attributes["template"] ?? [])) {

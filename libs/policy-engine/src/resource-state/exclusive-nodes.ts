@@ -14,7 +14,6 @@ export type ExclusiveNodes = ReadonlyMap<ResourceId, ReadonlySet<NodeName>>;
 export function exclusiveNodes(replica: Indexed): ExclusiveNodes {
   const locations = exclusiveLocations(replica);
   if (locations.length === 0 || locations.some(hasUnnamedResources)) return new Map();
-  const resourcesOf = constrainedResources(replica);
   const names = unambiguousNodes(replica);
   const nodesOf = new Map<ResourceId, Set<NodeName>>();
   const confined = new Set<ResourceId>();
@@ -22,7 +21,7 @@ export function exclusiveNodes(replica: Indexed): ExclusiveNodes {
   for (const location of locations) {
     const { node = "", score } = location.attributes;
     const isFixed = names.has(node) && score !== undefined && isUnconditional(location);
-    for (const id of resourcesOf(location)) {
+    for (const id of constrainedResources(replica, location)) {
       const top = topOf(replica, id);
       nodesOf.set(top, (nodesOf.get(top) ?? new Set<NodeName>()).add(node));
       if (!isFixed) unknown.add(top);
@@ -46,13 +45,13 @@ function exclusiveLocations({ cib }: Indexed): readonly XmlElement[] {
 }
 
 function hasUnnamedResources({ attributes, children }: XmlElement): boolean {
-  return "rsc-pattern" in attributes || children.some((one) => "id-ref" in one.attributes);
+  return "rsc-pattern" in attributes || children.some((set) => "id-ref" in set.attributes);
 }
 
 /** False if a rule, a lifetime or a role decides whether the constraint applies. */
 function isUnconditional({ attributes, children }: XmlElement): boolean {
-  const isPlainSet = (one: XmlElement): boolean =>
-    one.name === "resource_set" && !("role" in one.attributes) && !("rsc" in attributes);
+  const isPlainSet = (part: XmlElement): boolean =>
+    part.name === "resource_set" && !("role" in part.attributes) && !("rsc" in attributes);
   return !("role" in attributes) && children.every(isPlainSet);
 }
 

@@ -4,10 +4,11 @@
  * and the user is only ordered after it.
  */
 import { BLOCKS_META } from "@quorate/executor";
-import { areTied, usesOf } from "@quorate/interlock";
+import { usesOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import { fencesOnFailure, isOperation } from "../../io/action-to-operation.ts";
+import { isColocatedUser } from "../../resource-state/related-resources.ts";
 import { type Facts, type Place, placeKey } from "../../snapshot/facts.ts";
 import type { Conflict } from "../graph/user-orderings.ts";
 import type { Draft, Restriction, Ruling } from "./rule.ts";
@@ -79,7 +80,7 @@ function isPassed({ step, user }: Conflict, { facts, configuration, decision }: 
   const hasFailed = decision.state.resources.some(
     (one) => one.failed && one.configId === provider && one.runningOn.includes(step.node),
   );
-  return hasFailed && !areTied(configuration, provider, configuredId(user.resource));
+  return hasFailed && !isColocatedUser(configuration, provider, configuredId(user.resource));
 }
 
 function stays({ user, isManaged }: Conflict, { isPinned }: Draft): boolean {

@@ -2,14 +2,13 @@
  * Makes a guest in a group or clone migrate after the resources that it uses. The scheduler applies
  * an order on the parent only to the guest's start, as Pacemaker does, and not to its migration.
  */
-import { INFINITY_SCORE } from "@quorate/cib";
+import { follows } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import {
   type PossibleCopy,
   type Role,
   type Step,
   type Use,
-  areTied,
   gainOf,
   usesOf,
 } from "@quorate/interlock";
@@ -17,7 +16,6 @@ import { configuredId } from "@quorate/replica";
 import {
   type Amendment,
   type Decision,
-  type Resource,
   asDependent,
   displayId,
   leavesOf,
@@ -25,6 +23,7 @@ import {
 } from "@quorate/scheduler";
 import { type Edge, type Graph, withEdges, withPredecessors } from "@quorate/transition";
 import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
+import { isColocatedUser } from "../../resource-state/related-resources.ts";
 import type { Draft, Ruling } from "./rule.ts";
 
 export function orderNestedGuests(graph: Graph, draft: Draft): Ruling {
@@ -64,14 +63,15 @@ function missingEdges({ actions }: Graph, draft: Draft): readonly Edge[] {
     .flatMap((migration) => {
       const awaited = withPredecessors(actions, [migration]);
       const late = operations.filter(
-        (one) => !awaited.has(one.id) && isNeeded(one, migration, draft),
+        (operation) => !awaited.has(operation.id) && isNeeded(operation, migration, draft),
       );
       return late.map(({ id }) => ({ first: id, next: migration.id }));
     });
 }
 
 /** True if the guest may not arrive before the operation has ended. */
-function isNeeded(operation: Step, migration: Step, { decision, configuration }: Draft): boolean {
+function isNeeded(operation: Step, migration: Step, draft: Draft): boolean {
+  const { decision, configuration } = draft;
   const gain = gainOf(operation);
   if (gain === null) return false;
   const [provider, guest] = [configuredId(operation.resource), configuredId(migration.resource)];
@@ -82,25 +82,24 @@ function isNeeded(operation: Step, migration: Step, { decision, configuration }:
   const isOnTarget = gain.node === gainOf(migration)!.node;
   // A resource that migrates itself serves throughout, so only its node can matter
   if (operation.task.startsWith("migrate_"))
-    return isOnTarget && (follows(decision, guest, provider) || follows(decision, provider, guest));
-  if (isOnTarget && areTied(configuration, provider, guest)) return true;
+    return isOnTarget && movesTogether(draft, guest, provider);
+  if (isOnTarget && isColocatedUser(configuration, provider, guest)) return true;
   const hasAlternative = ({ alternatives }: Use): boolean =>
     alternatives.some((id) => servingNodes(decision, id, gain.role).length > 0);
   return !uses.every(hasAlternative) && !isOtherPartner(decision, { migration, gain });
 }
 
-/** True if a common parent or a chain of mandatory colocations ties `dependent` to `primary`. */
-function follows(decision: Decision, dependent: ResourceId, primary: ResourceId): boolean {
-  const { resources } = workingStateOf(decision);
-  const topOf = (id: ResourceId): Resource | undefined =>
-    resources.find((top) => leavesOf(top).some(({ configId }) => configId === id));
-  const reached = new Set([topOf(dependent)]);
-  // The loop also visits the resources that it adds
-  for (const top of reached)
-    for (const one of top === undefined ? [] : leavesOf(top).flatMap(asDependent))
-      if (one.score >= INFINITY_SCORE)
-        for (const { configId } of leavesOf(one.primary)) reached.add(topOf(configId));
-  return reached.has(topOf(primary));
+/** True if one of the two resources follows the other. */
+function movesTogether({ configuration, decision }: Draft, a: ResourceId, b: ResourceId): boolean {
+  const colocations = workingStateOf(decision).resources.flatMap((top) =>
+    leavesOf(top)
+      .flatMap(asDependent)
+      .map(({ score, primary }) => ({ score, dependent: top.configId, primary: primary.configId })),
+  );
+  return (
+    follows(configuration, { dependent: a, primary: b }, colocations) ||
+    follows(configuration, { dependent: b, primary: a }, colocations)
+  );
 }
 
 /**
@@ -125,12 +124,12 @@ function isOtherPartner(
 function servingNodes({ state, graph }: Decision, id: ResourceId, role: Role): readonly NodeName[] {
   const interrupted = graph.actions
     .filter(isOperation)
-    .filter((one) => isLowering(one) && configuredId(one.resource) === id)
+    .filter((operation) => isLowering(operation) && configuredId(operation.resource) === id)
     .map(({ node }) => node);
   const lost = state.nodes.filter(({ unclean }) => unclean).map(({ name }) => name);
   return state.resources
-    .filter((one) => one.configId === id && !one.failed)
-    .filter((one) => role === "started" || one.role === "Promoted")
+    .filter(({ configId, failed }) => configId === id && !failed)
+    .filter((resource) => role === "started" || resource.role === "Promoted")
     .flatMap(({ runningOn }) => runningOn)
     .filter((node) => !interrupted.includes(node) && !lost.includes(node));
 }
