@@ -1,5 +1,6 @@
 export { ABILITIES, EVERY_SUBJECT, isAble } from "./abilities.ts";
 export type { Abilities, Ability } from "./abilities.ts";
+export type { AgentNote } from "./agent-note.ts";
 export { alarmTypeError, isReservedEventType } from "./validate-user-event-type.ts";
 export { AssertionError, assert } from "./assert.ts";
 export { parseEnvironment } from "./environment-file.ts";

@@ -73,6 +73,7 @@ export {
 } from "./replication/promotion-proof.ts";
 export { isSameCopy, runningCopies } from "./replication/running-copies.ts";
 export type { CopyId, ReplicatingAgent, RunningCopy } from "./replication/running-copies.ts";
+export { agentNoteFindings } from "./rules/agent-notes.ts";
 export { storageFindings } from "./rules/storage.ts";
 export { TIMED_OUT, completeFacts, readFacts } from "./preflight/node-facts.ts";
 export type { Fact, NodeFacts, PacemakerFacts } from "./preflight/node-facts.ts";

@@ -10,6 +10,7 @@ import {
   type MachineFacts,
   type MemberFacts,
   type Recorded,
+  agentNoteFindings,
   busFindings,
   currentProblems,
   failCountFindings,
@@ -61,7 +62,7 @@ export interface StatusSnapshot extends NodeSnapshot, MemberFacts {
 export function healthOf(snapshot: StatusSnapshot): HealthReport {
   const { engine, node, state, wallMs } = snapshot;
   const { replica } = engine;
-  const online = snapshot.nodes.filter((one) => one.online).map(({ name }) => name);
+  const online = snapshot.nodes.filter((member) => member.online).map(({ name }) => name);
   const found = [
     ...nodeFindings(snapshot),
     ...(isClusterStopped(replica)
@@ -81,6 +82,7 @@ export function* nodeFindings({ engine, node, machine, stalls }: NodeSnapshot): 
   const { inOtherCluster, twoNodes } = engine;
   const ages = stalls.map((stall) => ({ node: stall.node, age: secondsText(stall.waitMs) }));
   yield* storageFindings(node, machine, ages);
+  yield* agentNoteFindings(node, machine.agentNotes ?? []);
   yield* machineFindings(node, machine);
   yield* busFindings(node, machine);
   yield* keyFindings(engine.report);

@@ -1,5 +1,5 @@
 /** Is this machine set up so that the cluster alone controls its resources? */
-import type { NodeName } from "@quorate/core";
+import type { AgentNote, NodeName } from "@quorate/core";
 import type { Finding } from "../condition.ts";
 import { finding } from "../finding.ts";
 import type { PacemakerFault } from "../preflight/check-pacemaker.ts";
@@ -8,6 +8,7 @@ import type { StorageFacts } from "./storage.ts";
 
 /** The facts about a node's own machine. A fact that is absent is not judged. */
 export interface MachineFacts extends StorageFacts, BusFacts {
+  readonly agentNotes?: readonly AgentNote[];
   /** The services that cannot use quorate.yaml. */
   readonly configErrors?: readonly {
     readonly service: string;

@@ -1,4 +1,4 @@
-/** Can each node use its data disk and its SBD devices? Is its resources' data safe? */
+/** Can each node use its data disk and its SBD devices? */
 import type { NodeName } from "@quorate/core";
 import type { Finding } from "../condition.ts";
 import { finding } from "../finding.ts";
@@ -8,24 +8,17 @@ export interface StorageFacts {
   readonly disk?: { readonly path: string; readonly freeBytes: number | null };
   /** The watchdog service's last report on the SBD devices that it cannot use. */
   readonly sbdProblem?: string | null;
-  /** The faults that agents have noticed in the storage of their resources. */
-  readonly storageNotes?: readonly {
-    readonly resource: string;
-    readonly fault: string;
-    readonly path: string;
-  }[];
 }
 
 const MIB = 1_048_576;
 const LOW_MIB = 128;
 /** With less than this, services can write only into the space that their stores have reserved. */
 const FULL_MIB = 16;
-const GUEST_FAULTS = ["paused", "libvirt", "definition"] as const;
 
 /** A node with a stalled disk cannot write to the log, so its peers report that too. */
 export function* storageFindings(
   node: NodeName,
-  { disk, sbdProblem = null, storageNotes = [] }: StorageFacts,
+  { disk, sbdProblem = null }: StorageFacts,
   stalls: readonly { readonly node: NodeName; readonly age: string }[] = [],
 ): Iterable<Finding> {
   const { path = "", freeBytes = null } = disk ?? {};
@@ -41,14 +34,4 @@ export function* storageFindings(
   if (freeMib < FULL_MIB) yield finding("disk/full", { ...space, limit: String(FULL_MIB) });
   else if (freeMib < LOW_MIB) yield finding("disk/low", { ...space, limit: String(LOW_MIB) });
   if (sbdProblem !== null) yield finding("sbd", { node, cause: sbdProblem });
-  for (const { fault, ...note } of storageNotes) {
-    if (fault === "space" || fault === "inodes")
-      yield finding(`storage/${fault}`, { node, ...note });
-    if (fault === "lmdb") yield finding("pvfs2-lmdb", { node, ...note });
-    if (fault === "misplaced") yield finding("pvfs2-misplaced", { node, ...note });
-    // The note of a guest has a reason in place of a path
-    const guest = GUEST_FAULTS.find((one) => fault === `guest-${one}`);
-    if (guest !== undefined)
-      yield finding(`guest/${guest}`, { node, resource: note.resource, cause: note.path });
-  }
 }

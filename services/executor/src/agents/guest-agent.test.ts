@@ -8,7 +8,7 @@ import { once } from "node:events";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readStorageNotes } from "@quorate/runtime";
+import { readAgentNotes } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 
 const OCF = join(import.meta.dirname, "../../../../deploy/ocf");
@@ -27,7 +27,7 @@ const MARK = (key) => `<q:migration xmlns:q="urn:quorate:migration" key="${key}"
 const program = (file, script) =>
   fs.writeFileSync(join(root, "bin", file), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
 const environment = () => ({ PATH: `${root}/bin`, QUORATE_GUESTS_ROOT: root });
-const notes = () => readStorageNotes(root).map(({ fault, path }) => `${fault}: ${path}`);
+const notes = () => readAgentNotes(root).map(({ kind, cause }) => `${kind}: ${cause}`);
 
 beforeEach(() => {
   root = fs.mkdtempSync(join(tmpdir(), "quorate-guest-"));
@@ -72,7 +72,7 @@ function hook(operation, input = domain()) {
 }
 
 const ownKey = () =>
-  `guest${config.replaceAll(/[^\w-]/g, (one) => `%${one.charCodeAt(0).toString(16)}`)}`;
+  `guest${config.replaceAll(/[^\w-]/g, (character) => `%${character.charCodeAt(0).toString(16)}`)}`;
 const hasEnded = (child) => expect.poll(() => child.signalCode).toBe("SIGTERM");
 
 test.each([

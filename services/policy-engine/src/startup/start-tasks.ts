@@ -11,8 +11,8 @@ import {
   nodeFindings,
 } from "@quorate/policy-engine";
 import {
+  readAgentNotes,
   readConfigProblems,
-  readStorageNotes,
   readUnitProblems,
   systemTimers,
   witnessesOf,
@@ -73,7 +73,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
     disk: disk.facts(),
     sbdProblem,
     // A resource that was deleted while unmanaged leaves its note behind
-    storageNotes: readStorageNotes(config.paths.run).filter(
+    agentNotes: readAgentNotes(config.paths.run).filter(
       ({ resource }) => findById(configurationOf(engine.replica.cib.root), resource) !== null,
     ),
     bus: busState(),
