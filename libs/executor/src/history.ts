@@ -21,7 +21,10 @@ const STATE_CHANGES: ReadonlySet<string> = new Set([
 /** Tasks that say nothing about the state of a resource. */
 const STATELESS: ReadonlySet<string> = new Set(["notify", "meta-data", "validate-all"]);
 const MIGRATIONS: ReadonlySet<string> = new Set(["migrate_to", "migrate_from"]);
-const LAUNCHES = [...STATE_CHANGES].filter((task) => task !== "stop" && task !== "migrate_to");
+/** Tasks that leave a resource active on this node if they succeed. */
+export const LAUNCHES: readonly string[] = [...STATE_CHANGES].filter(
+  (task) => task !== "stop" && task !== "migrate_to",
+);
 
 /** The exit reason of a recurring operation that a transition has cancelled. */
 export const CANCELLED_BY_DC = "cancelled by the DC";

@@ -15,6 +15,7 @@ export { isDefinite, isDegradedPrimary, isFailure, isRejection } from "./failure
 export { DefinitionTracker } from "./definition-tracker.ts";
 export { RESTART_SESSION_PREFIX, RestartPermits, isRestartStep } from "./restart-permits.ts";
 export { CANCELLED_BY_DC, History, changesState, isProbe, isReload } from "./history.ts";
+export { mayLeaveActive, reportsReload } from "./reload-report.ts";
 export { hasDelayedFirstRun, startDelayMs } from "./start-delay.ts";
 export { recordedAuthority } from "./store-records.ts";
 export type {

@@ -1,5 +1,7 @@
 /** Tests that a changed parameter reloads a resource whose agent allows it. */
 import { expect, test } from "vitest";
+import { pairs, promotable } from "./directed/scripted-cib.ts";
+import { ScriptedSite } from "./directed/scripted-site.ts";
 import { Stage } from "./directed/stage.ts";
 
 const RESOURCE = "g0-fs";
@@ -53,4 +55,19 @@ test.each([1, 5, 7])("after a reload that exits with %i, the resource is stopped
   const { calls, change } = reloadingCluster("reload-agent");
   calls.reloadRc = rc;
   expect(change("size", "large")).toEqual(["reload-agent", "stop", "start"]);
+});
+
+// After a cleanup, only the probe reports that the agent can reload. On a primary it exits with 8
+test("a primary that was cleaned up is reloaded", () => {
+  const reload = { action: "reload-agent", restartParameters: ["device"] };
+  const site = new ScriptedSite({ resources: promotable("db"), world: { reload } });
+  site.need("a primary", () => site.on("db", "promoted").length === 1);
+  site.run(3_000);
+  const sinceMs = site.now;
+  site.cleanup("db");
+  site.run(3_000);
+  site.modify("resources", pairs("instance_attributes", "db-p", { size: 1 }));
+  site.run(3_000);
+  const reloads = site.nodes.map(({ name }) => `reload-agent db@${name}`);
+  expect(site.changes(sinceMs).toSorted()).toEqual(reloads);
 });

@@ -8,6 +8,7 @@ import {
   createExecutorCore,
   recordedAuthority,
   isProbe,
+  reportsReload,
 } from "@quorate/executor";
 import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
@@ -139,9 +140,9 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
         world.checker.activity();
         process.do(() => {
           const { reload } = world;
-          const isActive = agents.active.has(operation.resource) && operation.intervalMs === 0;
-          const support = reload !== undefined && isActive && rc === 0 ? { reload } : {};
-          if (!losesInput()) onEnded({ status: "done", rc, exitReason: "", ...support }, false);
+          const outcome: RunOutcome = { status: "done", rc, exitReason: "" };
+          const canReload = reload !== undefined && reportsReload(operation, outcome);
+          if (!losesInput()) onEnded(canReload ? { ...outcome, reload } : outcome, false);
         });
       });
       // Only probes and stuck monitors need the kill. Other agents soon end by themselves

@@ -17,7 +17,7 @@
  * give way to the true one.
  */
 import { Prng } from "@quorate/core";
-import type { Operation, RunOutcome } from "@quorate/executor";
+import { type Operation, type RunOutcome, reportsReload } from "@quorate/executor";
 import type { Machine } from "../machine.ts";
 import type { AgentWork } from "../daemons/agents.ts";
 import type { World } from "../world.ts";
@@ -55,7 +55,9 @@ export class SiteAgents {
   constructor(world: World, judge: SiteJudge, { resources }: Site) {
     this.#world = world;
     this.#judge = judge;
-    this.#primitives = new Map(primitivesOf(resources).map((one) => [one.id, one]));
+    this.#primitives = new Map(
+      primitivesOf(resources).map((primitive) => [primitive.id, primitive]),
+    );
   }
 
   onCrashLoop(node: string): void {
@@ -126,13 +128,15 @@ export class SiteAgents {
       if (!fails) this.#writeAttributes(node, operation);
       if (intervalMs === 0 || rc !== operation.targetRc) this.#world.note(`  < ${text}: ${rc}`);
       this.#judge.onEnd(call, rc, isBusy);
-      const canReload = operation.agent.type === "Service" && rc === RC.ok && intervalMs === 0;
-      return {
+      const outcome: RunOutcome = {
         status: spoiling === "hang" ? "timeout" : "done",
         rc: spoiling === "late" ? RC.error : rc,
         exitReason: isBusy ? "the device is busy" : "",
-        ...(canReload && process !== undefined ? { reload: RELOAD } : {}),
       };
+      const canReload = operation.agent.type === "Service" && process !== undefined;
+      return canReload && reportsReload(operation, outcome)
+        ? { ...outcome, reload: RELOAD }
+        : outcome;
     };
     return { durationMs: spoiling === "hang" ? timeoutMs : this.#durationMs(call), end, onKill };
   }

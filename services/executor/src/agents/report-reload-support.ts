@@ -4,8 +4,8 @@
  * the start in a failover does not wait for it.
  */
 import { readFileSync, statSync } from "node:fs";
-import { type Operation, changesState } from "@quorate/executor";
-import { type ReloadSupport, meansActive, parseMetaData, reloadSupport } from "@quorate/ocf";
+import { type Operation, mayLeaveActive, reportsReload } from "@quorate/executor";
+import { type ReloadSupport, parseMetaData, reloadSupport } from "@quorate/ocf";
 import type { RunResult } from "@quorate/runtime";
 import type { AgentRun } from "./agent-run.ts";
 
@@ -58,16 +58,9 @@ export function createReloadReporter(): ReportReloadSupport {
     if (!mayLeaveActive(question.operation)) return run;
     const support = supportOf(question);
     const ended = run.ended.then(async (end) => {
-      const { status, rc } = end.outcome;
-      const reload = status === "done" && meansActive(rc) ? await support : null;
+      const reload = reportsReload(question.operation, end.outcome) ? await support : null;
       return reload === null ? end : { ...end, outcome: { ...end.outcome, reload } };
     });
     return { ...run, ended };
   };
-}
-
-/** True for the operations from whose result the scheduler reads a resource's parameters. */
-function mayLeaveActive({ task, intervalMs }: Operation): boolean {
-  if (task === "monitor") return intervalMs === 0;
-  return changesState(task) && task !== "stop" && task !== "migrate_to";
 }
