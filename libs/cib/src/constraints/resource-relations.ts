@@ -118,10 +118,11 @@ function resourcePath(configuration: XmlElement, id: ResourceId): readonly XmlEl
 }
 
 function linksOf(configuration: XmlElement): readonly Link[] {
-  return constraintsNamed(configuration, "rsc_order", "rsc_colocation").map((constraint) => ({
-    constraint,
-    tops: resourcesNamedBy(configuration, constraint).map((id) => topIdOf(configuration, id)),
-  }));
+  const resolve = referenceResolver(configuration);
+  return constraintsNamed(configuration, "rsc_order", "rsc_colocation").map((constraint) => {
+    const named = resourcesNamedBy(configuration, expandReferences(constraint, resolve));
+    return { constraint, tops: named.map((id) => topIdOf(configuration, id)) };
+  });
 }
 
 /** As in the interlock, a set that is given by `id-ref` counts, and an orphan does not. */

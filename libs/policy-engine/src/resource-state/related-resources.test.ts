@@ -31,6 +31,10 @@ const RESOURCES = [
   clone("clone", primitive("h")),
 ].join("");
 
+function setOf(id: string): string {
+  return `<resource_set id="${id}-set"><resource_ref id="${id}"/></resource_set>`;
+}
+
 function configurationWith(constraints: string) {
   const tags = '<tags><tag id="tag"><obj_ref id="c"/><obj_ref id="group"/></tag></tags>';
   const sections = `<resources>${RESOURCES}</resources><constraints>${constraints}</constraints>`;
@@ -85,6 +89,12 @@ test.each([
   ["an optional order", order("a", "b").replace("/>", ' kind="Optional"/>'), "linked"],
   ["a finite colocation", colocation("a", "b", 100), "linked tied"],
   ["a mandatory order", order("a", "b"), "linked tied mandatory"],
+  [
+    "an order between sets that it names by id-ref",
+    `<rsc_location id="l" node="n1" score="1">${["a", "b"].map(setOf).join("")}</rsc_location>` +
+      '<rsc_order id="o"><resource_set id-ref="a-set"/><resource_set id-ref="b-set"/></rsc_order>',
+    "linked tied mandatory",
+  ],
   ["an anti-colocation", colocation("a", "b", "-INFINITY"), "linked tied mandatory"],
   ["a mandatory colocation", colocation("a", "b", "INFINITY"), "linked tied mandatory colocated"],
 ])("relations: %s", (_, constraint, want) => {
