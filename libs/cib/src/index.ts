@@ -216,7 +216,6 @@ export {
 export {
   PROVISIONAL_ATTRIBUTE,
   RELOAD_ATTRIBUTE,
-  RECHECK_ATTRIBUTE,
   UNVERIFIED_ATTRIBUTE,
 } from "./unverified-attribute.ts";
 export { UNREPORTED_WORK } from "./dc-work.ts";

@@ -6,13 +6,6 @@
 export const UNVERIFIED_ATTRIBUTE = "quorate-unverified";
 
 /**
- * The further attribute of an unverified `lrm_resource` whose probe follows maintenance. With the
- * value `first`, that probe also precedes a restart or reload for new parameters. The attribute
- * appears only in the scheduler's input.
- */
-export const RECHECK_ATTRIBUTE = "quorate-recheck";
-
-/**
  * On the entry of a failed `migrate_to`: a later operation on the source overrules it. The target's
  * own history then says whether the resource may run there.
  */

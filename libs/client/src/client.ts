@@ -173,11 +173,12 @@ export interface QuorateClient
   }): Promise<{ lines: readonly string[]; json: string | null }>;
   /**
    * Reads the node's local copy of the CIB. With `latest`, the result includes every change that
-   * any node acknowledged before the call, and the call fails without quorum.
+   * any node acknowledged before the call, and the call fails without quorum. `withFacts` is
+   * for the dry runs of the `quorate` command.
    */
   cibQuery(
     section?: CibSection,
-    options?: { readonly latest?: boolean },
+    options?: { readonly latest?: boolean; readonly withFacts?: boolean },
   ): Promise<{
     xml: string;
     version: CibVersion;
@@ -479,8 +480,12 @@ function cibCalls(
   limits: CallLimits,
 ): Pick<QuorateClient, "cibQuery" | "cibApply" | "cibCheck" | "cibVerify"> {
   return {
-    async cibQuery(section = "all", { latest = false } = {}) {
-      const request = { section: cibSectionToProto(section), latest };
+    async cibQuery(section = "all", { latest = false, withFacts = false } = {}) {
+      const request = {
+        section: cibSectionToProto(section),
+        latest,
+        ...(withFacts && { withFacts }),
+      };
       const limit = latest ? limits.change : limits.read;
       const { xml, version, dc, haveQuorum, partial } = await unaryCall(
         client,

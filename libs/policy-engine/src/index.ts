@@ -170,10 +170,7 @@ export { isSettled } from "./preview/settled-layout.ts";
 export { sharedNodeFindings } from "./preview/shared-nodes.ts";
 export { effectOf, predictEffect } from "./preview/change-effect.ts";
 export type { ChangeEffect, PlannedChange } from "./preview/change-effect.ts";
-export {
-  type SimulatedReplica,
-  simulatedReplica,
-} from "./preview/simulated-replica.ts";
+export { type SimulatedReplica, simulatedReplica } from "./preview/simulated-replica.ts";
 export { describeSteps, fencingText, stepTexts, stepsOf } from "./preview/transition-steps.ts";
 export type { Step } from "./preview/transition-steps.ts";
 export type {
@@ -200,6 +197,9 @@ export { quarantineObstacles } from "./fence-state/quarantined-plugs.ts";
 export { workingPeers } from "./node-state/working-peers.ts";
 export { dueProbes } from "./explain/due-probes.ts";
 export { type Plan, planTransition } from "./planning/plan-transition.ts";
+export { assumeCopies } from "./planning/rules/uncertain-copies.ts";
+export { factsOf, withFacts } from "./snapshot/facts.ts";
+export { inputWithoutQuorum } from "./snapshot/scheduler-input.ts";
 export { hasNewOperations, settle } from "./planning/settle.ts";
 export { PlanSeries } from "./dc/transition/plan-series.ts";
 export { Grants } from "./dc/transition/grants.ts";

@@ -60,7 +60,6 @@ export {
   asUnverified,
   isUnverified,
   mayBeActive,
-  presumedActive,
   transitionOf,
 } from "./state/unverified-history.ts";
 export { dropRecurring, recordResult } from "./state/operation-history.ts";
@@ -158,8 +157,24 @@ export { type LinkEnd, type OrderLink, orderLinks } from "./state/order-links.ts
 export { lastOperationOf } from "./state/unverified-history.ts";
 export { definitionCopier } from "./state/last-definition.ts";
 export { outlookOf } from "./state/stop-outlook.ts";
-export { crashedCopies, hasCrashed } from "./state/crashed-copies.ts";
-export { doubtfulCopy } from "./state/doubtful-copies.ts";
+export { hasCrashed } from "./state/crashed-copies.ts";
+export {
+  hasInconclusiveProbe,
+  holderAt,
+  isHeldByMember,
+  isInconclusive,
+} from "./state/doubtful-copies.ts";
+export {
+  COPY_RULES,
+  type Copy,
+  type CopyRule,
+  type CopySource,
+  copyAt,
+  isUnconfirmed,
+  notedPlaces,
+} from "./state/copy-state.ts";
+export { lastCallOf } from "./state/resource-activity.ts";
+export type { Place } from "./state/ledger-notes.ts";
 export { maintenanceSettings } from "./state/maintenance-settings.ts";
 export { lastUnwatchedTransition, needsRecheck } from "./state/rechecks.ts";
 export { withHistory } from "./state/status-section.ts";

@@ -13,6 +13,7 @@ import {
   applyAmendments,
   applyPreferences,
   avoidPinned,
+  withAssumedStopped,
 } from "./actions/amendments.ts";
 import { replanAwaitedStarts } from "./actions/awaited-starts.ts";
 import { planActions } from "./actions/collective-actions.ts";
@@ -39,7 +40,7 @@ import { settleStrandedProviders } from "./order/stranded-providers.ts";
 import { reportState } from "./read/to-public-cluster-state.ts";
 import { recordDevices } from "./read/history/device-digests.ts";
 import { recordLocks } from "./read/shutdown-locks.ts";
-import { readCluster, readClusterInSteps } from "./read/history/read-cluster.ts";
+import { type ReadOptions, readCluster, readClusterInSteps } from "./read/history/read-cluster.ts";
 import { reportAssignments } from "./report/assignments.ts";
 import { buildGraph } from "./report/graph.ts";
 import { summarizeActions, summarizeFencing } from "./report/summary.ts";
@@ -49,8 +50,12 @@ import { WorkingState } from "./report/working-state.ts";
 import type { ClusterState, Decision } from "./types.ts";
 
 /** Returns the current cluster state without making a decision. */
-export function readState(cib: Cib, nowMs: number): ClusterState {
-  return reportState(readCluster(cib, nowMs).cluster);
+export function readState(
+  cib: Cib,
+  nowMs: number,
+  amendments: readonly Amendment[] = [],
+): ClusterState {
+  return reportState(readCluster(cib, nowMs, { amendments }).cluster);
 }
 
 export function* readStateInSteps(cib: Cib, nowMs: number): Steps<ClusterState> {
@@ -73,9 +78,7 @@ export function schedule(
   return decide(cib, nowMs, { ...variations, ranked, absent: [] });
 }
 
-export interface Variations {
-  readonly ignoresStickiness?: boolean;
-  readonly amendments?: readonly Amendment[];
+export interface Variations extends ReadOptions {
   readonly assumed?: readonly AssumedAttribute[];
   /** Called between the phases. It may throw, to abandon a run that is no longer needed. */
   readonly checkpoint?: () => void;
@@ -88,10 +91,10 @@ interface RunOptions extends Variations {
 
 /** Each repetition corrects one more pair of resource and node, so their number is bounded. */
 function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
-  const { ranked, ignoresStickiness, amendments = [], assumed = [], absent } = options;
+  const { ranked, amendments = [], assumed = [], absent } = options;
   const { checkpoint = (): void => {} } = options;
   const { cluster, histories } = runAtOnce(
-    withCheckpoints(readClusterInSteps(cib, nowMs, ignoresStickiness), checkpoint),
+    withCheckpoints(readClusterInSteps(cib, nowMs, options), checkpoint),
   );
   const state = reportState(cluster);
   applyAmendments(cluster, amendments);
@@ -148,7 +151,7 @@ function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
     utilization: utilization(),
     fencing: summarizeFencing(cluster),
     actions,
-    graph,
+    graph: withAssumedStopped(graph, cluster, amendments),
     stuck,
     stuckWarnings,
     warnings: collectWarnings(cluster),

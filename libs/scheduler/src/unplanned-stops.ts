@@ -1,6 +1,7 @@
 /** Computes the stop that a resource would get on a node, although a decision has none there. */
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Action } from "@quorate/transition";
+import type { Cluster } from "./model/cluster.ts";
 import { displayId } from "./model/resource.ts";
 import { unplannedAction } from "./report/graph.ts";
 import { workingStateOf } from "./report/working-state.ts";
@@ -14,17 +15,18 @@ export interface UnplannedStop {
   readonly isManaged: boolean;
 }
 
-/**
- * The returned function takes the id that the resource's actions have, and may name another task.
- */
-export function unplannedStops(
-  decision: Decision,
-): (resource: ResourceId, node: NodeName, task?: string) => UnplannedStop | null {
-  const cluster = workingStateOf(decision);
+/** Takes the id that the resource's actions have, and may name another task. */
+type StopFinder = (resource: ResourceId, node: NodeName, task?: string) => UnplannedStop | null;
+
+export function unplannedStops(decision: Decision): StopFinder {
+  return unplannedStopsIn(workingStateOf(decision));
+}
+
+export function unplannedStopsIn(cluster: Cluster): StopFinder {
   const primitives = cluster.allResources.filter(({ kind }) => kind === "primitive");
   const byId = Map.groupBy(primitives, displayId);
   return (id, name, task = "stop") => {
-    const node = cluster.nodes.find((one) => one.name === name);
+    const node = cluster.nodes.find((known) => known.name === name);
     const instances = byId.get(id) ?? [];
     if (node === undefined || instances.length === 0) return null;
     const resource =

@@ -18,7 +18,7 @@ let last: { readonly xml: string; readonly cib: Cib } | null = null;
  */
 export async function fetchCib(
   client: QuorateClient,
-  options: { readonly latest?: boolean } = {},
+  options: Parameters<QuorateClient["cibQuery"]>[1] = {},
 ): Promise<Cib> {
   const { xml } = await client.cibQuery("all", options);
   if (last?.xml === xml) return last.cib;

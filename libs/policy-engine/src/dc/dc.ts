@@ -191,8 +191,15 @@ export class Dc {
     const recentChecks = this.#recentChecks;
     const name = this.#transitions.nameOf(term);
     const nextToken = (): number => ++this.#requestToken;
-    const isGivenUp = (member: NodeName): boolean => this.#leading?.crashLoops.givesUp(member) === true;
-    const ports = { emit, requestDecision: this.#requestDecision, transitions: this.#transitions, nextToken, isGivenUp };
+    const isGivenUp = (member: NodeName): boolean =>
+      this.#leading?.crashLoops.givesUp(member) === true;
+    const ports = {
+      emit,
+      requestDecision: this.#requestDecision,
+      transitions: this.#transitions,
+      nextToken,
+      isGivenUp,
+    };
     const executors = new Executors({ node, term, replica, liveness, rules, ports });
     this.#leading = {
       term,
@@ -427,7 +434,9 @@ export class Dc {
       }
       case "document":
         if (command.name === CLUSTER_STOP_DOCUMENT && outcome.error === null)
-          this.#requestDecision(`${command.by} ${command.text === "" ? "started" : "stopped"} the cluster`);
+          this.#requestDecision(
+            `${command.by} ${command.text === "" ? "started" : "stopped"} the cluster`,
+          );
         break;
       case "rolling":
         if (this.#replica.cib !== before) this.#requestDecision("the rolling run advanced");

@@ -8,21 +8,24 @@
 import { type Cib, configurationOf } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Refusal } from "@quorate/interlock";
-import { type Amendment, type Decision, type Variations, schedule } from "@quorate/scheduler";
+import {
+  type Amendment,
+  type ClusterState,
+  type Decision,
+  type Variations,
+  readState,
+  schedule,
+} from "@quorate/scheduler";
 import { type Graph, withEdges } from "@quorate/transition";
 import type { OperationAction } from "../io/action-to-operation.ts";
 import { isAtSystemShutdown } from "../node-state/leave-request.ts";
-import { factsOf, placeKey } from "../snapshot/facts.ts";
-import {
-  withCorrectionsProbed,
-  withStopsDeferred,
-  withStopsOfHidden,
-} from "./graph/hidden-copies.ts";
+import { factsOf, placeKey, placesOf } from "../snapshot/facts.ts";
 import { holdBack } from "./graph/hold-back.ts";
 import { orderUsersFirst } from "./graph/user-orderings.ts";
 import { heldProbes, postponedResources, withHeldBlocked } from "./held-summary.ts";
 import { FACT_RULES, GRAPH_RULES, PLACEMENT_RULES } from "./rules/all-rules.ts";
 import type { Draft, Restriction, Ruling, Snapshot } from "./rules/rule.ts";
+import { assumeCopies } from "./rules/uncertain-copies.ts";
 
 export interface Plan extends Decision {
   /** The actions that the interlock would refuse, and that the graph therefore lacks. */
@@ -50,8 +53,8 @@ export function planTransition(
     nowMs,
   };
   const given = FACT_RULES.flatMap((rule) => rule(snapshot));
-  const amendments = given.filter((one) => "kind" in one);
-  const assumed = given.filter((one) => "constraint" in one);
+  const amendments = given.filter((item) => "kind" in item);
+  const assumed = given.filter((item) => "constraint" in item);
   const run = (more: readonly Amendment[]): Decision =>
     schedule(cib, nowMs, ranked, { ...options, amendments: [...amendments, ...more], assumed });
 
@@ -62,46 +65,45 @@ export function planTransition(
   return planOf(draft);
 }
 
+/** Returns the state on which a plan for this input rests. */
+export function plannedState(cib: Cib, nowMs: number): ClusterState {
+  return readState(cib, nowMs, assumeCopies({ facts: factsOf(cib) }));
+}
+
 function firstDraft(snapshot: Snapshot, unrestricted: Decision): Draft {
-  const { cib, configuration, facts } = snapshot;
-  const { haveQuorum } = unrestricted.state;
-  const doubtful = haveQuorum ? withStopsDeferred(unrestricted, facts.doubtful, configuration) : [];
-  const mayPin = (node: NodeName): boolean => haveQuorum && !isAtSystemShutdown(cib, node);
-  const fixed = { ...snapshot, facts: { ...facts, doubtful }, unrestricted, mayPin };
-  return draftOf(fixed, [], unrestricted);
+  const mayPin = (node: NodeName): boolean =>
+    unrestricted.state.haveQuorum && !isAtSystemShutdown(snapshot.cib, node);
+  return draftOf({ ...snapshot, unrestricted, mayPin }, [], unrestricted);
 }
 
 function draftOf(
   fixed: Snapshot & Pick<Draft, "unrestricted" | "mayPin">,
   restrictions: readonly Restriction[],
-  scheduled: Decision,
+  decision: Decision,
 ): Draft {
-  const { facts, configuration, unrestricted } = fixed;
-  const stopping = withStopsOfHidden(scheduled, facts.doubtful);
-  const graph = withCorrectionsProbed({ ...unrestricted, graph: stopping }, facts.doubtful);
-  const decision = { ...scheduled, graph };
-  const pins = new Set(restrictions.filter(({ kind }) => kind === "pin").map(placeKey));
+  const pins = placesOf(restrictions.filter(({ kind }) => kind === "pin"));
   return {
     ...fixed,
     restrictions,
     decision,
-    ordered: orderUsersFirst(decision, configuration),
-    isPinned: (place) => pins.has(placeKey(place)),
+    ordered: orderUsersFirst(decision, fixed.configuration),
+    isPinned: (place) => pins.has(place),
   };
 }
 
 /** Returns the restrictions for the scheduler's next run, or null if no rule has a new one. */
 function restrict(draft: Draft): readonly Restriction[] | null {
-  const keyOf = (one: Restriction): string => `${one.kind} ${placeKey(one)} ${one.refusal?.rule}`;
+  const keyOf = ({ kind, refusal, ...place }: Restriction): string =>
+    `${kind} ${placeKey(place)} ${refusal?.rule}`;
   const known = new Set(draft.restrictions.map(keyOf));
-  const isNew = (one: Restriction): boolean =>
-    !known.has(keyOf(one)) &&
-    (one.kind !== "pin" || one.isInterim === true || draft.mayPin(one.node));
+  const isNew = (found: Restriction): boolean =>
+    !known.has(keyOf(found)) &&
+    (found.kind !== "pin" || found.isInterim === true || draft.mayPin(found.node));
   for (const rule of PLACEMENT_RULES) {
     const found = new Map(
       rule(draft)
         .filter(isNew)
-        .map((one) => [keyOf(one), one]),
+        .map((restriction) => [keyOf(restriction), restriction]),
     );
     if (found.size === 0) continue;
     const isRefused = [...found.values()].some(({ refusal }) => refusal !== undefined);
@@ -122,7 +124,7 @@ function planOf(draft: Draft): Plan {
     reason: "a rule has added them",
     goals: full.actions.slice(ordered.graph.actions.length),
   };
-  const holds = [...rulings.flatMap((one) => one.holds ?? []), steps];
+  const holds = [...rulings.flatMap((ruling) => ruling.holds ?? []), steps];
   const { graph, held } = holdBack(full, holds, { resources, followers: "overtake" });
   return {
     ...decision,
@@ -130,7 +132,7 @@ function planOf(draft: Draft): Plan {
     actions: withHeldBlocked(decision, graph),
     refusals: [
       ...restrictions.flatMap(({ refusal }) => refusal ?? []),
-      ...rulings.flatMap((one) => one.refusals ?? []),
+      ...rulings.flatMap((ruling) => ruling.refusals ?? []),
     ],
     held: [...held],
     postponed: postponedResources(full, graph),
@@ -140,12 +142,12 @@ function planOf(draft: Draft): Plan {
 
 /** Applies everything but the holds. */
 function withRulings(graph: Graph, rulings: readonly Ruling[]): Graph {
-  const edges = rulings.flatMap((one) => one.edges ?? []);
+  const edges = rulings.flatMap((ruling) => ruling.edges ?? []);
   const actions = [...withEdges(graph, edges).graph.actions];
-  for (const { action: id, meta, ...rest } of rulings.flatMap((one) => one.marks ?? []))
+  for (const { action: id, meta, ...rest } of rulings.flatMap((ruling) => ruling.marks ?? []))
     actions[id] = { ...actions[id]!, ...rest, meta: { ...actions[id]!.meta, ...meta } };
-  for (const step of rulings.flatMap((one) => one.steps ?? []))
+  for (const step of rulings.flatMap((ruling) => ruling.steps ?? []))
     actions.push({ ...step, id: actions.length, after: [] });
-  const times = [graph, ...rulings].flatMap((one) => one.recheckAtMs ?? []);
+  const times = [graph, ...rulings].flatMap((ruling) => ruling.recheckAtMs ?? []);
   return { ...graph, actions, recheckAtMs: times.length === 0 ? null : Math.min(...times) };
 }

@@ -40,9 +40,11 @@ export function settle(input: Cib, nowMs: number, options: SettleOptions = {}): 
 export function hasNewOperations(graph: Graph, completed: Graph | null): boolean {
   const done = completed === null ? [] : operationsOf(completed);
   const unreported = new Set(done.filter(endsBeforeItsResult).map(keyOf));
-  const planned = new Set(operationsOf(graph).map(keyOf)).difference(unreported);
-  const before = new Set(done.map(keyOf)).difference(unreported);
-  return planned.size > 0 && planned.symmetricDifference(before).size > 0;
+  const keysOf = (actions: readonly Action[]): ReadonlySet<string> =>
+    new Set(actions.map(keyOf).filter((key) => !unreported.has(key)));
+  const [planned, before] = [keysOf(operationsOf(graph)), keysOf(done)];
+  const isRepeated = planned.size === before.size && [...planned].every((key) => before.has(key));
+  return planned.size > 0 && !isRepeated;
 }
 
 /** Such an action stays in every plan until its result is logged, which causes a decision. */

@@ -8,15 +8,21 @@ import {
   configuredId,
   dropRecurring,
   historyOf,
+  isUnconfirmed,
   recordResult,
   transitionOf,
   withFailedMonitor,
   withHistory,
 } from "@quorate/replica";
-import { simulateGraph, withNodeDown, withoutFailures } from "@quorate/scheduler";
+import {
+  type ClusterState,
+  simulateGraph,
+  withNodeDown,
+  withoutFailures,
+} from "@quorate/scheduler";
 import type { Action } from "@quorate/transition";
 import { cancelledBy, isOperation, operationOf } from "../io/action-to-operation.ts";
-import { factsOf, placeKey, withFacts, withNodesOff } from "../snapshot/facts.ts";
+import { type Place, factsOf, placesOf, withFacts, withNodesOff } from "../snapshot/facts.ts";
 import type { Plan } from "./plan-transition.ts";
 
 /** The actions that change a history, in the order in which they run on one copy. */
@@ -30,13 +36,23 @@ export function simulatePlan(cib: Cib, plan: Plan, nowMs: WallMs): Cib {
   const fencings = actions.filter(({ kind, task }) => kind === "fence" && task !== "on");
   const off = fencings.map(({ node }) => node!);
   const stops = actions.filter(isOperation).filter(({ task }) => task === "stop");
-  const stopped = new Set(stops.map(placeKey));
-  const successors = factsOf(cib).successors.filter(({ holders }) =>
-    holders.some((holder) => !stopped.has(placeKey(holder)) && !off.includes(holder.node)),
+  const [facts, stopped] = [factsOf(cib), placesOf(stops)];
+  const successors = facts.successors.filter(({ holders }) =>
+    holders.some((holder) => !stopped.has(holder) && !off.includes(holder.node)),
   );
-  const recorded = withFailuresCleared(withResults(withUnfencings(cib, plan), plan, nowMs), plan);
+  // The probe of an unconfirmed copy is expected to prove nothing again
+  const unconfirmed = placesOf(facts.copies.filter(isUnconfirmed));
+  const changes = actions
+    .filter((action): action is Action & Place => rankOf(action) >= 0)
+    .filter((action) => !isProbe(action) || !unconfirmed.has(action));
+  const resolved = placesOf(
+    changes.filter(({ task, intervalMs }) => intervalMs === 0 && task !== "cancel"),
+  );
+  const copies = facts.copies.filter((copy) => !resolved.has(copy));
+  const unfenced = withUnfencings(cib, plan);
+  const recorded = withFailuresCleared(withResults(unfenced, changes, plan.state, nowMs), plan);
   const fenced = off.reduce((input, node) => withNodeDown(node)(input), recorded);
-  return withFacts(withNodesOff(fenced, off), { successors });
+  return withNodesOff(withFacts(fenced, { successors, copies }), off);
 }
 
 function withUnfencings(cib: Cib, { graph }: Plan): Cib {
@@ -47,32 +63,38 @@ function withUnfencings(cib: Cib, { graph }: Plan): Cib {
 }
 
 /** Records the results with the state machine's own code. */
-function withResults(cib: Cib, { graph, state }: Plan, nowMs: WallMs): Cib {
-  const promoted = new Set(
+function withResults(
+  cib: Cib,
+  changes: readonly (Action & Place)[],
+  state: ClusterState,
+  nowMs: WallMs,
+): Cib {
+  const promoted = placesOf(
     state.resources
       .filter(({ role }) => role === "Promoted")
       .flatMap(({ id, configId, anonymous, runningOn }) =>
-        runningOn.map((node) => placeKey({ resource: anonymous ? configId : id, node })),
+        runningOn.map((node) => ({ resource: anonymous ? configId : id, node })),
       ),
   );
-  const exitCodeOf = (action: Action): number => {
-    const findsCopy = isOperation(action) && isProbe(action) && action.targetRc === OCF_EXIT.ok;
-    return findsCopy && promoted.has(placeKey(action)) ? OCF_EXIT.promoted : action.targetRc;
+  const exitCodeOf = (action: Action & Place): number => {
+    const findsCopy = isProbe(action) && action.targetRc === OCF_EXIT.ok;
+    return findsCopy && promoted.has(action) ? OCF_EXIT.promoted : action.targetRc;
   };
-  const ordered = graph.actions
-    .filter((action) => rankOf(action) >= 0)
-    .sort((a, b) => rankOf(a) - rankOf(b));
-  return [...Map.groupBy(ordered, ({ node }) => node!)].reduce(
+  const ordered = changes.toSorted((a, b) => rankOf(a) - rankOf(b));
+  return [...Map.groupBy(ordered, ({ node }) => node)].reduce(
     (input, [node, actions]) =>
       changeNodeState(input, node, (nodeState) => {
         const histories = new Map<string, XmlElement | null>(
           historyOf(nodeState).map((history) => [history.attributes["id"]!, history]),
         );
         for (const action of actions) {
-          const before = histories.get(action.resource!) ?? null;
-          histories.set(action.resource!, historyAfter(before, action, exitCodeOf(action), nowMs));
+          const before = histories.get(action.resource) ?? null;
+          histories.set(action.resource, historyAfter(before, action, exitCodeOf(action), nowMs));
         }
-        return withHistory(nodeState, [...histories.values()].filter((kept) => kept !== null));
+        return withHistory(
+          nodeState,
+          [...histories.values()].filter((kept) => kept !== null),
+        );
       }),
     cib,
   );
@@ -107,12 +129,10 @@ function historyAfter(
 
 /** The state machine forgets a failure with its fail count, unless the stop has failed too. */
 function withFailuresCleared(cib: Cib, { graph, state }: Plan): Cib {
-  const unstopped = new Set(
-    state.failedOperations.filter(({ task }) => task === "stop").map(placeKey),
-  );
+  const unstopped = placesOf(state.failedOperations.filter(({ task }) => task === "stop"));
   return graph.actions.reduce((cleared, { task, resource, node }) => {
     if (task !== "clear_failcount" || resource === null || node === null) return cleared;
-    if (unstopped.has(placeKey({ resource, node }))) return cleared;
+    if (unstopped.has({ resource, node })) return cleared;
     return withoutFailures(configuredId(resource), node)(cleared);
   }, cib);
 }

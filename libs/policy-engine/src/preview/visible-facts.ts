@@ -4,7 +4,7 @@ import { configuredId } from "@quorate/replica";
 import type { ClusterState } from "@quorate/scheduler";
 import type { Facts } from "../snapshot/facts.ts";
 
-export type VisibleFacts = Pick<Facts, "lastPrimaries" | "crashed">;
+export type VisibleFacts = Pick<Facts, "lastPrimaries" | "copies">;
 
 /** The `known` facts take precedence. */
 export function visibleFacts(state: ClusterState, known: VisibleFacts): VisibleFacts {
@@ -14,16 +14,17 @@ export function visibleFacts(state: ClusterState, known: VisibleFacts): VisibleF
     .flatMap(({ configId: resource, runningOn }) => runningOn.map((node) => ({ resource, node })));
   const crashes = failedOperations
     .filter(({ task, rc }) => task === "monitor" && rc === OCF_EXIT.notRunning)
-    .flatMap(({ resource: id, node }): Facts["crashed"] => {
+    .flatMap(({ resource: id, node }): Facts["copies"] => {
       const copy = resources.find(
-        (one) => one.configId === configuredId(id) && one.failed && one.runningOn.includes(node),
+        ({ configId, failed, runningOn }) =>
+          configId === configuredId(id) && failed && runningOn.includes(node),
       );
       if (copy === undefined) return [];
-      const role = copy.role === "Promoted" ? "promoted" : "started";
-      return [{ resource: copy.anonymous ? copy.configId : id, node, role }];
+      const crashedAs = copy.role === "Promoted" ? "promoted" : "started";
+      return [{ resource: copy.anonymous ? copy.configId : id, node, state: "crashed", crashedAs }];
     });
   return {
     lastPrimaries: known.lastPrimaries.length > 0 ? known.lastPrimaries : primaries,
-    crashed: known.crashed.length > 0 ? known.crashed : crashes,
+    copies: known.copies.length > 0 ? known.copies : crashes,
   };
 }

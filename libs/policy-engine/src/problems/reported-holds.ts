@@ -12,7 +12,8 @@ import {
 } from "@quorate/health";
 import { type Refusal, refusalText } from "@quorate/interlock";
 import { type Replica, configuredId, resourceIndex } from "@quorate/replica";
-import { type ClusterState, readState } from "@quorate/scheduler";
+import type { ClusterState } from "@quorate/scheduler";
+import { plannedState } from "../planning/plan-transition.ts";
 import { schedulerInput } from "../snapshot/scheduler-input.ts";
 import { announcedBy } from "./store-problems-in-attributes.ts";
 
@@ -77,7 +78,8 @@ export function lastingHolds(
     progress((id) => id === configuredId(resource)).state === "working";
   const refusals = all.filter((one) => one.rule === "unconfirmed" || !one.holders.some(isAwaited));
   if (refusals.length === 0) return [];
-  if (!states.has(replica.cib)) states.set(replica.cib, readState(schedulerInput(replica), wallMs));
+  if (!states.has(replica.cib))
+    states.set(replica.cib, plannedState(schedulerInput(replica), wallMs));
   const holds = plannedHolds({ refusals, state: states.get(replica.cib)! });
   // One user may hold a whole stack of resources, which needs only one warning
   const isFirst = (one: Finding): boolean =>

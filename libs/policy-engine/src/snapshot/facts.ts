@@ -7,28 +7,16 @@
 import { type Cib, child, makeElement, memoized, withAttribute, withSection } from "@quorate/cib";
 import { FEATURE_LEVEL, type NodeName, type ResourceId, type WallMs } from "@quorate/core";
 import type { PossibleCopy, Role } from "@quorate/interlock";
+import type { Copy, CopyRule, Place } from "@quorate/replica";
 
-export interface Place {
-  readonly resource: ResourceId;
-  readonly node: NodeName;
-}
+export type { Place };
 
-/** A copy for which the only evidence is a failure. See possible-copies.ts. */
-export interface ListedCopy extends Place {
-  /**
-   * What ends the doubt. `fencing`: its node is lost. `nothing`: the cluster has no means, unless a
-   * failed stop gets the node fenced.
-   */
-  readonly needs: "probe" | "stop" | "fencing" | "nothing";
-  /** True if the history shows it as stopped. */
-  readonly isHidden: boolean;
-  /** Describes its last failure. */
-  readonly detail: string;
-  /** The call that a change of the parameters may correct, with the digest of its parameters. */
-  readonly rejected?: { readonly task: string; readonly digest: string };
-  readonly followsMaintenance?: true;
-  /** True if its stop has failed, and the node is to be fenced for that. */
-  readonly isFatal?: true;
+/** A copy that the operation history does not describe well enough. See copy-facts.ts. */
+export interface ListedCopy extends Copy {
+  /** The state that the scheduler must assume. `stopped` means that the copy is outweighed. */
+  readonly assumed?: "stopped" | "active";
+  /** What resolves its state, unless the scheduler finds that in the history. */
+  readonly needs?: NonNullable<CopyRule["resolvedBy"]>;
 }
 
 /** A node that the DC cannot command. */
@@ -101,21 +89,12 @@ export interface LedgerFacts {
   readonly successors: readonly Successor[];
   /** The deleted primitives that have yet to stop. */
   readonly deleted: readonly ResourceId[];
-  /** The copies that a monitor has found not running, and that have yet to stop. */
-  readonly crashed: readonly (Place & { readonly role: Role })[];
-}
-
-export interface UnconfirmedCopy extends Place {
-  /** True if its agent has rejected its start, so that it certainly serves nobody. */
-  readonly hasNeverRun?: true;
 }
 
 export interface Facts extends LedgerFacts {
   /** A dry run applies its commands at this level. */
   readonly featureLevel: number;
-  readonly doubtful: readonly ListedCopy[];
-  /** The holders whose probes answer "not installed" or "invalid parameter". */
-  readonly unconfirmed: readonly UnconfirmedCopy[];
+  readonly copies: readonly ListedCopy[];
   readonly lostRoles: readonly LostRole[];
   /** The node on which each primitive was last promoted. */
   readonly lastPrimaries: readonly Place[];
@@ -131,14 +110,12 @@ export const NO_LEDGER_FACTS: LedgerFacts = {
   failedDepartures: [],
   successors: [],
   deleted: [],
-  crashed: [],
 };
 
 const NO_FACTS: Facts = {
   ...NO_LEDGER_FACTS,
   featureLevel: FEATURE_LEVEL,
-  doubtful: [],
-  unconfirmed: [],
+  copies: [],
   lostRoles: [],
   lastPrimaries: [],
   failingStarts: [],
@@ -158,7 +135,9 @@ export function factsOf({ root }: Cib): Facts {
 /** Replaces the given facts, and keeps the others. */
 export function withFacts(cib: Cib, facts: Partial<Facts>): Cib {
   const status = child(cib.root, "status") ?? makeElement("status", {});
-  const known = Object.entries({ ...factsOf(cib), ...facts }).filter(([, fact]) => (typeof fact === "number" ? fact !== FEATURE_LEVEL : fact.length > 0));
+  const known = Object.entries({ ...factsOf(cib), ...facts }).filter(([, fact]) =>
+    typeof fact === "number" ? fact !== FEATURE_LEVEL : fact.length > 0,
+  );
   const text = JSON.stringify(Object.fromEntries(known));
   if (text === (status.attributes[ATTRIBUTE] ?? "{}")) return cib;
   return { ...cib, root: withSection(cib.root, withAttribute(status, ATTRIBUTE, text)) };
@@ -166,13 +145,19 @@ export function withFacts(cib: Cib, facts: Partial<Facts>): Cib {
 
 /** Returns the facts as they are once these nodes are known to be off. */
 export function withNodesOff(cib: Cib, nodes: readonly NodeName[]): Cib {
-  const { unreachable, arrivals } = factsOf(cib);
+  const { unreachable, arrivals, copies } = factsOf(cib);
   return withFacts(cib, {
     unreachable: unreachable.filter(({ node }) => !nodes.includes(node)),
+    copies: copies.filter(({ node }) => !nodes.includes(node)),
     arrivals: arrivals.filter(({ source }) => !nodes.includes(source)),
   });
 }
 
 export function placeKey({ resource, node }: Place): string {
   return `${resource} ${node}`;
+}
+
+export function placesOf(places: readonly Place[]): { has(place: Place): boolean } {
+  const keys = new Set(places.map(placeKey));
+  return { has: (place) => keys.size > 0 && keys.has(placeKey(place)) };
 }

@@ -2,10 +2,10 @@
 import type { NodeName, ResourceId } from "@quorate/core";
 import {
   type Holder,
+  type Rechecks,
   type Replica,
   allHolders,
   configuredId,
-  crashedCopies,
   holdersOf,
   isLost,
 } from "@quorate/replica";
@@ -26,6 +26,10 @@ export interface DcView {
   readonly unresponsive: readonly NodeName[];
   /** The unresponsive members whose executors have not accepted this DC. */
   readonly unclaimed: readonly NodeName[];
+  /** The holders whose probes the DC has made due. */
+  readonly disputed?: readonly Place[];
+  /** Replaces the ledger's note, to which it adds the maintenances that a rule has ended. */
+  readonly rechecks?: Rechecks;
 }
 
 export function ledgerFacts(replica: LedgerState, dc: DcView | null = null): LedgerFacts {
@@ -40,7 +44,6 @@ export function ledgerFacts(replica: LedgerState, dc: DcView | null = null): Led
     ...migrationFacts(replica, holders),
     successors: successorsOf(replica),
     deleted: replica.deletions.flatMap(({ primitives }) => primitives.map(({ id }) => id)),
-    crashed: crashedCopies(replica).map(({ resource, node, role }) => ({ resource, node, role })),
   };
 }
 
@@ -67,7 +70,7 @@ function unreachableNodes(
     const isAssumed = dc === null && isMember;
     const isCovered = isAssumed || ledger.covered.has(node);
     if (isMember && isCovered && dc?.unresponsive.includes(node) !== true) return [];
-    const copies = holders.map(copyOf).filter((one) => (one.source ?? one.node) === node);
+    const copies = holders.map(copyOf).filter((copy) => (copy.source ?? copy.node) === node);
     if (isCovered && copies.length === 0) return [];
     return { node, isLost: isLost(replica, node), isCovered, holders: copies };
   });
@@ -81,7 +84,7 @@ function activeOnlyOn(
 ): readonly ResourceId[] {
   return activeOn(cib, node)
     .map(configuredId)
-    .filter((id) => holdersOf(ledger, id).every((one) => unclaimed.includes(one.node)));
+    .filter((id) => holdersOf(ledger, id).every((holder) => unclaimed.includes(holder.node)));
 }
 
 export function successorsOf(replica: DeletionState): readonly Successor[] {

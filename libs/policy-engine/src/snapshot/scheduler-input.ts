@@ -4,13 +4,18 @@
  */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import { type Replica, asLost, changeNodeState, lastKnownCib } from "@quorate/replica";
+import {
+  type Replica,
+  asLost,
+  changeNodeState,
+  isUnconfirmed,
+  lastKnownCib,
+} from "@quorate/replica";
 import { withoutFailedLeaving, withoutLeaveRequest } from "../node-state/leave-request.ts";
 import { withoutPrivateAttributes } from "../node-state/private-attributes.ts";
-import { NO_LEDGER_FACTS, withFacts } from "./facts.ts";
+import { listedCopies } from "./copy-facts.ts";
+import { NO_LEDGER_FACTS, factsOf, withFacts } from "./facts.ts";
 import { type DcView, type LedgerState, ledgerFacts, roleFacts } from "./ledger-facts.ts";
-import { withPossibleCopies } from "./possible-copies.ts";
-import { withRechecks } from "./with-rechecks.ts";
 import { withStoppedNodes } from "../node-state/stopped-nodes.ts";
 import { withDeleted } from "./with-deleted.ts";
 import { withFormerOrders } from "./with-former-orders.ts";
@@ -23,7 +28,8 @@ export function schedulerInput(replica: InputState, dc: DcView | null = null): C
 
 /** A node without quorum has no current ledger, and acts only on its own resources. */
 export function inputWithoutQuorum(replica: InputState): Cib {
-  return withFacts(schedulerInput(replica), NO_LEDGER_FACTS);
+  const notes = { ...replica.notes, inconclusive: new Map(), crashed: new Map() };
+  return withFacts(schedulerInput({ ...replica, notes }), NO_LEDGER_FACTS);
 }
 
 /**
@@ -31,13 +37,24 @@ export function inputWithoutQuorum(replica: InputState): Cib {
  */
 export function editableInput(replica: InputState, dc: DcView | null = null): Cib {
   const known = withoutFailedLeaving(withoutPrivateAttributes(lastKnownCib(replica)), replica);
-  const judged = withPossibleCopies(withRechecks(known, replica.notes.rechecks), replica);
-  const cib = withStoppedNodes(judged, replica);
-  const { featureLevel } = replica;
-  return withFacts(cib, { featureLevel, ...ledgerFacts(replica, dc), ...roleFacts(replica) });
+  const { featureLevel, nodes, ledger } = replica;
+  const notes = { ...replica.notes, rechecks: dc?.rechecks ?? replica.notes.rechecks };
+  const copies = listedCopies(
+    { cib: known, featureLevel, nodes, ledger, notes },
+    dc?.disputed ?? [],
+  );
+  const facts = { featureLevel, copies, ...ledgerFacts(replica, dc), ...roleFacts(replica) };
+  return withFacts(withStoppedNodes(known, replica), facts);
 }
 
 /** Returns the scheduler's input as it would be after the node's loss was committed. */
 export function assumingLost(input: Cib, node: NodeName, reason: string): Cib {
-  return changeNodeState(input, node, (state) => withoutLeaveRequest(asLost(state, reason)));
+  // Only the fencing resolves a copy there
+  const copies = factsOf(input).copies.flatMap((copy) => {
+    if (copy.node !== node) return copy;
+    const { needs: _needs, ...unresolved } = copy;
+    return copy.assumed === "stopped" && !isUnconfirmed(copy) ? unresolved : [];
+  });
+  const lost = changeNodeState(input, node, (state) => withoutLeaveRequest(asLost(state, reason)));
+  return withFacts(lost, { copies });
 }

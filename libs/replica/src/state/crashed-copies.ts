@@ -13,11 +13,9 @@ import {
 import { OCF_EXIT, meansActive } from "@quorate/ocf";
 import { holderDefinition } from "./holder-definitions.ts";
 import { holdersOf } from "./holder-ledger.ts";
-import type { CrashedCopy } from "./ledger-notes.ts";
+import type { CrashedCopy, Place } from "./ledger-notes.ts";
 import { requestProbes } from "./rechecks.ts";
 import type { Replica } from "./replica.ts";
-
-type Place = Pick<CrashedCopy, "resource" | "node">;
 
 type Noted = Pick<Replica, "notes" | "featureLevel">;
 
@@ -28,8 +26,12 @@ export function crashedCopies({ notes, featureLevel }: Noted): readonly CrashedC
   return featureLevel < MANUAL_WORK_LEVEL ? [] : [...notes.crashed.values()];
 }
 
+export function crashOf({ notes, featureLevel }: Noted, place: Place): CrashedCopy | undefined {
+  return featureLevel < MANUAL_WORK_LEVEL ? undefined : notes.crashed.get(keyOf(place));
+}
+
 export function hasCrashed(replica: Noted, place: Place): boolean {
-  return crashedCopies(replica).some((one) => keyOf(one) === keyOf(place));
+  return crashOf(replica, place) !== undefined;
 }
 
 /**
@@ -64,7 +66,7 @@ export function noteCrash(
 export function pruneCrashes(replica: Replica): void {
   const { notes, ledger, transition } = replica;
   for (const [key, { resource, node, mayMigrate }] of notes.crashed) {
-    if (holdersOf(ledger, resource).some((one) => one.node === node)) continue;
+    if (holdersOf(ledger, resource).some((holder) => holder.node === node)) continue;
     notes.crashed.delete(key);
     if (mayMigrate === true) requestProbes(replica, resource, transition);
   }

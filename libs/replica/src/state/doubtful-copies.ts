@@ -1,6 +1,6 @@
 /**
- * Remembers the copies for which the only evidence is a failure, and the definitions that have run.
- * Source: docs/internals/interlock.md.
+ * Remembers the copies for which the only evidence is a failure, the holders whose probes prove
+ * nothing, and the definitions that have run. Source: docs/internals/interlock.md.
  */
 import type { NodeName, ResourceId } from "@quorate/core";
 import {
@@ -17,18 +17,66 @@ import {
 import { OCF_EXIT, operationDigest } from "@quorate/ocf";
 import { showsDefinition } from "./holder-definitions.ts";
 import { evidenceOf } from "./holder-evidence.ts";
-import { holdersOf } from "./holder-ledger.ts";
-import type { DoubtfulCopy } from "./ledger-notes.ts";
+import { type Holder, holdersOf } from "./holder-ledger.ts";
+import type { DoubtfulCopy, Place } from "./ledger-notes.ts";
 import type { Replica } from "./replica.ts";
 import { configuredId, resourceIndex } from "./resource-index.ts";
 
 const PROVEN_PER_PRIMITIVE_MAX = 8;
+/** The exit codes of a probe that the scheduler reads as "stopped", although they prove nothing. */
+const INCONCLUSIVE: ReadonlySet<number> = new Set([
+  OCF_EXIT.invalidParameter,
+  OCF_EXIT.notInstalled,
+]);
+
+type Ledgered = Pick<Replica, "nodes" | "ledger">;
 
 export function doubtfulCopy(
   { notes }: Pick<Replica, "notes">,
-  { resource, node }: Pick<DoubtfulCopy, "resource" | "node">,
+  { resource, node }: Place,
 ): DoubtfulCopy | undefined {
   return notes.doubtful.get(keyOf(resource, node));
+}
+
+export function isInconclusive({ operation, rc }: OperationResult): boolean {
+  return isProbe(operation) && INCONCLUSIVE.has(rc);
+}
+
+export function hasInconclusiveProbe(
+  replica: Ledgered & Pick<Replica, "notes">,
+  place: Place,
+): boolean {
+  const { inconclusive } = replica.notes;
+  if (inconclusive.size === 0) return false;
+  return inconclusive.has(keyOf(place.resource, place.node)) && isHeldByMember(replica, place);
+}
+
+/** Ignores grants. A numbered instance also answers to the id of its primitive. */
+export function holderAt({ ledger }: Ledgered, { resource, node }: Place): Holder | undefined {
+  return holdersOf(ledger, resource)
+    .filter((holder) => holder.node === node && holder.grant === undefined)
+    .find((holder) => [holder.resource, configuredId(holder.resource)].includes(resource));
+}
+
+export function isHeldByMember(replica: Ledgered, place: Place): boolean {
+  const isMember = replica.nodes.get(place.node)?.condition === "member";
+  return isMember && holderAt(replica, place) !== undefined;
+}
+
+/** Call for every result. The DC logs the inconclusive probe of a holder as cancelled. */
+export function noteProbe({ notes }: Replica, node: NodeName, result: OperationResult): void {
+  const { resource } = result.operation;
+  if (!isProbe(result.operation)) return;
+  if (result.status !== "cancelled") notes.inconclusive.delete(keyOf(resource, node));
+  else if (isInconclusive(result))
+    notes.inconclusive.set(keyOf(resource, node), { resource, node });
+}
+
+/** Call after every command, because a result too can end a holder. */
+export function pruneInconclusive(replica: Replica): void {
+  const { inconclusive } = replica.notes;
+  for (const [key, place] of inconclusive)
+    if (!isHeldByMember(replica, place)) inconclusive.delete(key);
 }
 
 /** Call for every result that was not cancelled, in the order of the calls. */
@@ -51,7 +99,7 @@ export function noteDoubt(replica: Replica, node: NodeName, result: OperationRes
 /** Call after a command that may have ended holders without a result, or deleted primitives. */
 export function pruneDoubts(replica: Replica): void {
   const { doubtful, proven } = replica.notes;
-  for (const [key, one] of doubtful) if (isOver(replica, one)) doubtful.delete(key);
+  for (const [key, copy] of doubtful) if (isOver(replica, copy)) doubtful.delete(key);
   const { topOf } = resourceIndex(replica);
   for (const id of proven.keys())
     if (!topOf.has(id) && !replica.ledger.holders.has(id)) proven.delete(id);
@@ -93,7 +141,7 @@ function doubtAfter(
 /** A confirmed stop does not end the record: the next probe and stop may fail in the same way. */
 function isOver(replica: Replica, { resource, node, bootId }: DoubtfulCopy): boolean {
   if (replica.nodes.get(node)?.bootId !== bootId) return true;
-  const isHeld = holdersOf(replica.ledger, resource).some((one) => one.node === node);
+  const isHeld = holdersOf(replica.ledger, resource).some((holder) => holder.node === node);
   return !isHeld && !resourceIndex(replica).topOf.has(configuredId(resource));
 }
 

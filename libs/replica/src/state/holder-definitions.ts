@@ -21,7 +21,7 @@ const SHOWING: ReadonlySet<string> = new Set([
 ]);
 
 export function holderDefinition(
-  replica: Replica,
+  replica: Pick<Replica, "nodes" | "ledger" | "notes">,
   { resource, node }: Pick<HolderDefinition, "resource" | "node">,
 ): HolderDefinition | undefined {
   const known = replica.notes.definitions.get(`${resource} ${node}`);
@@ -54,7 +54,10 @@ export function pruneDefinitions(replica: Replica): void {
   for (const [key, one] of definitions) if (!isHeld(replica, one)) definitions.delete(key);
 }
 
-function isHeld({ nodes, ledger }: Replica, { resource, node, bootId }: HolderDefinition): boolean {
+function isHeld(
+  { nodes, ledger }: Pick<Replica, "nodes" | "ledger">,
+  { resource, node, bootId }: HolderDefinition,
+): boolean {
   const isSameBoot = nodes.get(node)?.bootId === bootId;
   return isSameBoot && holdersOf(ledger, resource).some((one) => one.node === node);
 }

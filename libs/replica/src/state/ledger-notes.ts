@@ -7,6 +7,11 @@ import type { BootId, NodeName, ResourceId, WallMs } from "@quorate/core";
 import type { Blocking, Operation } from "@quorate/executor";
 import type { FormerOrder } from "./former-orders.ts";
 
+export interface Place {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+}
+
 /** Each value is the last transition that began before the maintenance ended. */
 export interface Rechecks {
   /** These primitives are probed on all nodes. */
@@ -16,9 +21,7 @@ export interface Rechecks {
 }
 
 /** A copy whose last probe has failed, or whose definition the agent has rejected. */
-export interface DoubtfulCopy {
-  readonly resource: ResourceId;
-  readonly node: NodeName;
+export interface DoubtfulCopy extends Place {
   readonly bootId: BootId | null;
   /** True if the resource was not known on the node before that failure. */
   readonly isUnexpected: boolean;
@@ -31,9 +34,7 @@ export interface DoubtfulCopy {
 }
 
 /** See holder-definitions.ts. */
-export interface HolderDefinition extends Pick<Operation, "agent" | "parameters"> {
-  readonly resource: ResourceId;
-  readonly node: NodeName;
+export interface HolderDefinition extends Pick<Operation, "agent" | "parameters">, Place {
   readonly bootId: BootId | null;
 }
 
@@ -47,9 +48,7 @@ export interface LastDisk {
 }
 
 /** A holder that a recurring monitor has found not running. */
-export interface CrashedCopy {
-  readonly resource: ResourceId;
-  readonly node: NodeName;
+export interface CrashedCopy extends Place {
   readonly role: "started" | "promoted";
   /** The call id of that monitor. */
   readonly callId: number;
@@ -58,9 +57,7 @@ export interface CrashedCopy {
 }
 
 /** The failed migrations of a resource that has stayed on `node`. See failed-migrations.ts. */
-export interface FailedMigration {
-  readonly resource: ResourceId;
-  readonly node: NodeName;
+export interface FailedMigration extends Place {
   /** The nodes that the current round has tried, with their boots. The last one failed last. */
   readonly targets: readonly { readonly node: NodeName; readonly bootId: BootId | null }[];
   /** A new round begins when a target fails again. */
@@ -86,6 +83,8 @@ export interface LedgerNotes {
   readonly rechecks: Rechecks;
   /** By resource and node. */
   readonly doubtful: Map<string, DoubtfulCopy>;
+  /** The holders whose last probe has proved nothing, by resource and node. */
+  readonly inconclusive: Map<string, Place>;
   /** By resource and node. */
   readonly definitions: Map<string, HolderDefinition>;
   /** The digests of the last definitions under which each primitive has run, newest first. */
@@ -111,6 +110,7 @@ export interface StoredNotes {
   readonly recheckedPrimitives: Entries<number>;
   readonly recheckedNodes: Entries<number>;
   readonly doubtful: Entries<DoubtfulCopy>;
+  readonly inconclusive: Entries<Place>;
   readonly definitions: Entries<HolderDefinition>;
   readonly proven: Entries<readonly string[]>;
   readonly lastDisks: Entries<readonly LastDisk[]>;
@@ -129,6 +129,7 @@ export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
       nodes: new Map(stored.recheckedNodes),
     },
     doubtful: new Map(stored.doubtful),
+    inconclusive: new Map(stored.inconclusive),
     definitions: new Map(stored.definitions),
     proven: new Map(stored.proven),
     lastDisks: new Map(stored.lastDisks),
@@ -144,6 +145,7 @@ export function storedNotes({
   formerOrders,
   rechecks,
   doubtful,
+  inconclusive,
   definitions,
   proven,
   lastDisks,
@@ -158,6 +160,7 @@ export function storedNotes({
     recheckedPrimitives: [...rechecks.primitives],
     recheckedNodes: [...rechecks.nodes],
     doubtful: [...doubtful],
+    inconclusive: [...inconclusive],
     definitions: [...definitions],
     proven: [...proven],
     lastDisks: [...lastDisks],

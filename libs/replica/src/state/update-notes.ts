@@ -4,7 +4,7 @@ import type { NodeName, WallMs } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { Command } from "./command.ts";
 import { noteCrash, pruneCrashes } from "./crashed-copies.ts";
-import { noteDoubt, pruneDoubts } from "./doubtful-copies.ts";
+import { noteDoubt, noteProbe, pruneDoubts, pruneInconclusive } from "./doubtful-copies.ts";
 import { pruneEarlierDevices } from "./earlier-devices.ts";
 import { noteMigration, pruneFailedMigrations } from "./failed-migrations.ts";
 import { formerOrdersAfter } from "./former-orders.ts";
@@ -50,6 +50,7 @@ export function updateNotes(replica: Replica, command: Command, before: Cib): vo
     );
   pruneFailedMigrations(replica);
   pruneLostCopies(replica);
+  pruneInconclusive(replica);
   if (!PRUNING.has(command.kind)) return;
   pruneDoubts(replica);
   pruneDefinitions(replica);
@@ -65,6 +66,7 @@ function noteResults(
 ): void {
   const { node } = source;
   for (const result of results.toSorted((a, b) => a.callId - b.callId)) {
+    noteProbe(replica, node, result);
     if (result.status === "cancelled" || result.operation.agent.class === "stonith") continue;
     noteDoubt(replica, node, result);
     noteDefinition(replica, node, result);

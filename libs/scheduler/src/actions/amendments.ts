@@ -1,14 +1,17 @@
 /**
- * Lets a caller demand or forbid the actions of single copies. The DC uses that to keep a resource
- * from stopping under its user. Pacemaker has no such input, and without it nothing here applies.
+ * Lets a caller overrule the state of single copies, and demand or forbid their actions. The planner
+ * adds its knowledge in this way. Pacemaker has no such input, and without it nothing here applies.
  */
 import type { NodeName, ResourceId } from "@quorate/core";
-import type { Cluster } from "../model/cluster.ts";
+import { type Graph, withEdges } from "@quorate/transition";
+import { type Cluster, markForFencing } from "../model/cluster.ts";
+import { findNode } from "../model/find-node.ts";
 import { displayId, topOf } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import { INFINITY } from "../model/score.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { addNodeScore, ban } from "../read/resources.ts";
+import { unplannedStopsIn } from "../unplanned-stops.ts";
 import { requestAction } from "./find-or-create-action.ts";
 
 export interface Amendment {
@@ -16,8 +19,15 @@ export interface Amendment {
    * After a `stop` or `demote`, the copy regains its role if it can. With `pin` it stays as it is.
    * With `ban` it may not run on the node, and with `ban-promotion` no instance of its clone is
    * promoted there. `prefer` outweighs stickiness and the usual scores, but not INFINITY.
+   *
+   * `assumeStopped` and `assumeActive` overrule the copy's history; its parameters are then unknown.
+   * A copy that is assumed to be stopped can still get a `stop`, which affects no other resource.
+   * A `recheck` is a `probe` that also precedes a restart for new parameters. `fence` has the
+   * copy's node fenced.
    */
-  readonly kind: "stop" | "demote" | "pin" | "ban" | "ban-promotion" | "prefer";
+  readonly kind:
+    | ("stop" | "demote" | "pin" | "ban" | "ban-promotion" | "prefer")
+    | ("assumeStopped" | "assumeActive" | "probe" | "recheck" | "fence");
   /** The id that the copy's actions have. A ban or preference may name any configured resource. */
   readonly resource: ResourceId;
   readonly node: NodeName;
@@ -27,8 +37,54 @@ export interface Amendment {
 /** The preferences of several members of a group must not add up to INFINITY. */
 const PREFERENCE = 50_000;
 
+const OF_PLACEMENT = ["stop", "demote", "pin", "ban", "ban-promotion"] as const;
+const CHANGES = ["stop", "demote", "start", "promote", "migrate_to", "migrate_from"];
+
+/** Call after the states of the nodes have been read. A node that is leaving is not fenced. */
+export function applyFencings(cluster: Cluster, amendments: readonly Amendment[]): void {
+  for (const { kind, node: name, reason } of cluster.options.fencingEnabled ? amendments : []) {
+    const node = kind === "fence" ? findNode(cluster, name) : null;
+    if (node?.online === true && !node.shutdown) markForFencing(node, reason);
+  }
+}
+
+/** Adds the stops of copies that are assumed to be stopped, before their resources' changes. */
+export function withAssumedStopped(
+  graph: Graph,
+  cluster: Cluster,
+  amendments: readonly Amendment[],
+): Graph {
+  const due = amendments.filter(
+    ({ kind, node, resource }) =>
+      kind === "stop" && cluster.amended.of(node, resource).assumed === "assumeStopped",
+  );
+  if (due.length === 0) return graph;
+  const stopOf = unplannedStopsIn(cluster);
+  const stops = due
+    .filter(({ node }) =>
+      cluster.nodes.some(({ name, online, unclean }) => name === node && online && !unclean),
+    )
+    .flatMap(({ resource, node }) => stopOf(resource, node)?.action ?? [])
+    .map((stop, at) => ({ ...stop, id: graph.actions.length + at }));
+  const changes = Map.groupBy(
+    graph.actions.filter(({ kind, task }) => kind === "rsc" && CHANGES.includes(task)),
+    ({ resource }) => resource,
+  );
+  const edges = stops.flatMap(({ id: first, resource }) =>
+    (changes.get(resource) ?? []).map(({ id: next }) => ({ first, next })),
+  );
+  return withEdges({ ...graph, actions: [...graph.actions, ...stops] }, edges).graph;
+}
+
+function isOfPlacement(
+  amendment: Amendment,
+): amendment is Amendment & { readonly kind: (typeof OF_PLACEMENT)[number] } {
+  return OF_PLACEMENT.some((kind) => kind === amendment.kind);
+}
+
 /** Call after the histories have been read. */
-export function applyAmendments(cluster: Cluster, amendments: readonly Amendment[]): void {
+export function applyAmendments(cluster: Cluster, all: readonly Amendment[]): void {
+  const amendments = all.filter(isOfPlacement);
   if (amendments.length === 0) return;
   const byId = Map.groupBy(cluster.allResources, displayId);
   const byConfigId = Map.groupBy(cluster.allResources, ({ configId }) => configId);
@@ -40,7 +96,6 @@ export function applyAmendments(cluster: Cluster, amendments: readonly Amendment
   for (const amendment of amendments.toSorted((a, b) => rank(a) - rank(b)))
     for (const resource of named(amendment)) {
       const { kind, reason } = amendment;
-      if (kind === "prefer") continue;
       if (kind === "ban" || kind === "ban-promotion") {
         const node = cluster.nodes.find(({ name }) => name === amendment.node);
         if (node === undefined) continue;
@@ -62,8 +117,8 @@ export function applyPreferences(cluster: Cluster, amendments: readonly Amendmen
   for (const { kind, resource: id, node: name, reason: text } of amendments) {
     if (kind !== "prefer") continue;
     const resource = cluster.byId.get(id);
-    const node = cluster.nodes.find((one) => one.name === name);
-    if (resource === undefined || node === undefined || !resource.scores.has(node.index)) continue;
+    const node = findNode(cluster, name);
+    if (resource === undefined || node === null || !resource.scores.has(node.index)) continue;
     addNodeScore(cluster, resource, node.index, {
       source: "plan",
       id: "",
@@ -78,7 +133,7 @@ export function applyPreferences(cluster: Cluster, amendments: readonly Amendmen
  * dependent cannot. Call after the constraints have been read.
  */
 export function avoidPinned(cluster: Cluster): void {
-  for (const pinned of cluster.allResources.filter((one) => one.pinned)) {
+  for (const pinned of cluster.allResources.filter((resource) => resource.pinned)) {
     const text = `${displayId(pinned)} is held there`;
     const owners = new Set([pinned, pinned.parent ?? pinned, topOf(pinned)]);
     for (const colocation of [...owners].flatMap(({ thisWith }) => thisWith)) {
@@ -90,7 +145,7 @@ export function avoidPinned(cluster: Cluster): void {
       if (primaryRole === "Promoted") {
         banPromotion(cluster, primary, nodes, { id, text });
       } else {
-        for (const node of nodes.filter((one) => !primary.runningOn.includes(one)))
+        for (const node of nodes.filter((free) => !primary.runningOn.includes(free)))
           addNodeScore(cluster, primary, node.index, ban("colocation", text, id));
       }
     }
@@ -125,7 +180,7 @@ function stopOtherCopies(cluster: Cluster, resource: Resource, pinned: readonly 
   // After a migration the other copy is the real one, and a primary would have to be demoted first
   if (partialMigration !== null || role === "Promoted") return;
   if (!pinned.some((node) => runningOn.includes(node))) return;
-  for (const node of runningOn.filter((one) => one.online && !one.unclean)) {
+  for (const node of runningOn.filter(({ online, unclean }) => online && !unclean)) {
     if (pinned.includes(node)) continue;
     runningOn.splice(runningOn.indexOf(node), 1);
     const stop = requestAction(cluster, { resource, task: "stop", node, optional: false });

@@ -2,7 +2,6 @@
  * Plans probes: a resource's state on a node must be known before it is started (see
  * libs/scheduler/rules/3-actions.md B).
  */
-import { RECHECK_ATTRIBUTE } from "@quorate/cib";
 import { singleAssignedNode } from "../assign/colocation-scores.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -33,14 +32,13 @@ export function planProbes(cluster: Cluster, histories: readonly NodeHistory[]):
 function probeUnverified(cluster: Cluster, history: NodeHistory): void {
   const { node, unverified, recorded, resources } = history;
   if (unverified.length === 0 || !isProbed(node)) return;
-  const rechecks = new Map(
-    resources.map((one, at) => [one, recorded[at]!.element.attributes[RECHECK_ATTRIBUTE]]),
+  const ids = new Map(
+    resources.map((resource, at) => [resource, recorded[at]!.element.attributes["id"]!]),
   );
   for (const resource of unverified) {
-    const recheck = rechecks.get(resource);
-    if (topOf(resource).orphan || hasChangeToComplete(resource, node, recheck === "first"))
-      continue;
-    if (recheck !== undefined && hasStandingFailure(resource, node)) continue;
+    const isRecheck = cluster.amended.of(node.name, ids.get(resource)!).probe === "recheck";
+    if (topOf(resource).orphan || hasChangeToComplete(resource, node, isRecheck)) continue;
+    if (isRecheck && hasStandingFailure(resource, node)) continue;
     const probe = planProbe(cluster, resource, node);
     // A probe that expects "promoted" would fail on an instance that was demoted by hand
     if (probe?.targetRc === RC.runningPromoted) probe.targetRc = RC.ok;

@@ -4,6 +4,7 @@
 import { mayChange } from "./resource.ts";
 import type { XmlElement } from "@quorate/cib";
 import type { IdIndex } from "../read/attribute-sets.ts";
+import type { AmendedHistories } from "../read/history/amended-histories.ts";
 import type { HistoryIndex } from "../read/history/history-index.ts";
 import type { Options } from "../read/options.ts";
 import type { RuleContext } from "../read/rules.ts";
@@ -89,6 +90,7 @@ export interface Cluster {
    * its source and its target node.
    */
   readonly history: HistoryIndex;
+  readonly amended: AmendedHistories;
   readonly failedOperations: FailedOperation[];
   /**
    * History entries of monitors whose failure has expired. These monitors are started again as if

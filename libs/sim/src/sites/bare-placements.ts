@@ -1,6 +1,6 @@
 /** Asks the bare scheduler, without the planner's rules, where it would run a service. */
 import type { Cib } from "@quorate/cib";
-import { schedulerInput } from "@quorate/policy-engine";
+import { assumeCopies, factsOf, inputWithoutQuorum } from "@quorate/policy-engine";
 import { type Replica, configuredId } from "@quorate/replica";
 import { type Amendment, type Decision, schedule } from "@quorate/scheduler";
 import type { Service } from "./judge/wanted-services.ts";
@@ -13,8 +13,9 @@ export function bareNodes(service: Service, replica: Replica, wallMs: number): r
   if (names.some((node) => !replica.ledger.covered.has(node))) return [];
   if (!KNOWN.has(replica.cib)) KNOWN.set(replica.cib, new Map());
   const [known, key] = [KNOWN.get(replica.cib)!, `${service.id} ${service.role}`];
+  // This input has no unconfirmed holders, which would excuse an outage
   if (!known.has(key))
-    known.set(key, askScheduler(service, schedulerInput(replica), names, wallMs));
+    known.set(key, askScheduler(service, inputWithoutQuorum(replica), names, wallMs));
   return known.get(key)!;
 }
 
@@ -24,13 +25,15 @@ function askScheduler(
   names: readonly string[],
   wallMs: number,
 ): readonly string[] {
-  const chosen = gainingNodes(service, schedule(cib, wallMs, "none"));
+  const assumed = assumeCopies({ facts: factsOf(cib) });
+  const chosen = gainingNodes(service, schedule(cib, wallMs, "none", { amendments: assumed }));
   if (chosen.length === 0) return [];
   const kind = service.role === "started" ? "ban" : "ban-promotion";
   const isPossible = (node: string): boolean => {
-    const amendments = names
+    const bans = names
       .filter((other) => other !== node)
       .map((other): Amendment => ({ kind, resource: service.id, node: other, reason: "" }));
+    const amendments = [...assumed, ...bans];
     return gainingNodes(service, schedule(cib, wallMs, "none", { amendments })).includes(node);
   };
   return names.filter((node) => chosen.includes(node) || isPossible(node));

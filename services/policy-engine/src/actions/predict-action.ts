@@ -1,10 +1,6 @@
 /** Predicts what the cluster would do after an action. Pure; runs in the analysis thread. */
 import type { Cib, CibOperation } from "@quorate/cib";
-import {
-  describeSteps,
-  readinessWarnings,
-  simulatedReplica,
-} from "@quorate/policy-engine";
+import { describeSteps, readinessWarnings, simulatedReplica } from "@quorate/policy-engine";
 import { type StatusChange, statusCommand } from "./status-changes.ts";
 
 export interface PredictionJob {

@@ -1,7 +1,13 @@
 /** CibService: reads the CIB from the local replica, writes through the log, and validates XML. */
 import { type Caller, mayReadAll, readableCib, seesSecrets } from "@quorate/access";
 import { child, parseCib, serializeXml, withoutChild } from "@quorate/cib";
-import { type Engine, withoutPrivateAttributes } from "@quorate/policy-engine";
+import {
+  type Engine,
+  editableInput,
+  factsOf,
+  withFacts,
+  withoutPrivateAttributes,
+} from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
 import { rpcHandler } from "@quorate/runtime";
 import {
@@ -51,9 +57,12 @@ export function createCibService(options: CibServiceOptions): CibServiceServer {
     // Masking the status of a large cluster takes a tenth of a second
     const needsStatus = section === "all" || section === "status" || !mayReadAll(whole, caller);
     const cib = needsStatus ? whole : { ...whole, root: withoutChild(whole.root, "status", null) };
-    const { root, isPartial } = readableCib(cib, caller, privateParameters);
-    if (root === null)
+    const { root: readable, isPartial } = readableCib(cib, caller, privateParameters);
+    if (readable === null)
       throw new QuorateError("QUORATE_FORBIDDEN", "your role may not read any part of the CIB");
+    // The facts name resources, so a partial reader must not get them
+    const facts = request.withFacts === true && !isPartial ? factsOf(editableInput(replica)) : null;
+    const root = facts === null ? readable : withFacts({ ...cib, root: readable }, facts).root;
     const configuration = child(root, "configuration");
     const found =
       section === "all"

@@ -98,7 +98,11 @@ function receive({ difference, version }: CibMessage): Cib {
   return { root, version };
 }
 
-function decide(cib: Cib, wallMs: number, checkpoint: () => void): Plan | { readonly problem: string } {
+function decide(
+  cib: Cib,
+  wallMs: number,
+  checkpoint: () => void,
+): Plan | { readonly problem: string } {
   try {
     checkpoint();
     return planTransition(cib, wallMs, "acted", { checkpoint });

@@ -22,6 +22,8 @@ import {
   resourceHistory,
 } from "@quorate/replica";
 import { type OperationAction, isOperation, operationOf } from "../../io/action-to-operation.ts";
+import type { DcView } from "../../snapshot/ledger-facts.ts";
+import { schedulerInput } from "../../snapshot/scheduler-input.ts";
 import { ActionGate, type Verdict } from "./action-gate.ts";
 import type { Reconciled } from "./adopt-running-operations.ts";
 import { DiskRequests } from "./disk-requests.ts";
@@ -32,6 +34,8 @@ import type { OpenOperation } from "./in-flight-operations.ts";
 import { MaintenanceRules } from "./maintenance-rules.ts";
 import { endsOfInstanceMigrations } from "./instance-migrations.ts";
 import type { TransitionRun } from "./transition-run.ts";
+
+export type SilentNodes = Pick<DcView, "unresponsive" | "unclaimed">;
 
 export class DcInterlock {
   readonly #replica: Replica;
@@ -74,17 +78,20 @@ export class DcInterlock {
     };
   }
 
-  /** Call before every scheduler run. Returns the input to use. */
-  onInput(input: Cib, wallMs: WallMs): Cib {
-    this.#configuration = configurationOf(input.root);
+  /** Call for every scheduler run. Returns its input. */
+  nextInput(silent: SilentNodes, wallMs: WallMs): Cib {
+    this.#probes.onInput();
     this.#dispute(endsOfInstanceMigrations(this.#replica));
-    const { transition } = this.#replica;
-    return this.#probes.withDueProbes(this.#maintenance.withDueProbes(input, transition, wallMs));
+    const rechecks = this.#maintenance.rechecks(this.#replica, wallMs);
+    const input = this.input({ ...silent, rechecks });
+    this.#configuration = configurationOf(input.root);
+    return input;
   }
 
-  /** Marks the holders in doubt in the input of a forecast. */
-  withDoubts(input: Cib): Cib {
-    return this.#probes.withDueProbes(input);
+  /** Returns the planner's input, with the DC's unsent grants and its disputes. */
+  input(view: Omit<DcView, "holders">): Cib {
+    const [{ holders }, { disputed }] = [this.#grants, this.#probes];
+    return schedulerInput(this.#replica, { ...view, holders, disputed });
   }
 
   onPlan(refusals: readonly Refusal[]): void {
@@ -158,10 +165,10 @@ export class DcInterlock {
     }
     if (command.kind !== "fenceEnded") return null;
     const { nodes, transition } = this.#replica;
-    const isInterrupted = (one: Holder): boolean =>
-      isArrival(one) &&
-      one.missedUntil! >= transition &&
-      nodes.get(one.source!)?.condition === "fenced";
+    const isInterrupted = (holder: Holder): boolean =>
+      isArrival(holder) &&
+      holder.missedUntil! >= transition &&
+      nodes.get(holder.source!)?.condition === "fenced";
     return this.#grants.holders.some(isInterrupted) ? "a migration was interrupted" : null;
   }
 
@@ -174,7 +181,8 @@ export class DcInterlock {
     const rivals = this.#foreseen.flatMap(({ rule, holders }) => (rule === "disk" ? holders : []));
     const ended = results.find(
       ({ operation: { resource, intervalMs } }) =>
-        intervalMs === 0 && rivals.some((one) => one.resource === resource && one.node === node),
+        intervalMs === 0 &&
+        rivals.some((holder) => holder.resource === resource && holder.node === node),
     );
     if (ended === undefined) return null;
     return `${ended.operation.task} of ${ended.operation.resource} on ${node} ended`;
@@ -186,14 +194,16 @@ export class DcInterlock {
     if (due !== null) return `the next probe of ${due} is due`;
     const unread = this.#diskRequests.tick(nowMs);
     if (unread !== null) return `the disk of ${unread} is read again`;
-    const isSettling = (one: PossibleCopy): boolean =>
-      one.basis === "granted" || this.#guarded?.gate.isAddressed(one) === true;
+    const isSettling = (holder: PossibleCopy): boolean =>
+      holder.basis === "granted" || this.#guarded?.gate.isAddressed(holder) === true;
     const overlooked = this.#gated.flatMap(({ rule, holders }) =>
       rule === "disk" || holders.some(isSettling) ? [] : holders,
     );
     // The holder of a disk is another resource, which is left alone while it visibly runs
     const rivals = this.refusals.flatMap(({ rule, holders }) => (rule === "disk" ? holders : []));
-    const unseen = rivals.filter((one) => one.basis === "active" && this.#seemsStopped(one));
+    const unseen = rivals.filter(
+      (holder) => holder.basis === "active" && this.#seemsStopped(holder),
+    );
     return this.#dispute([...overlooked, ...unseen]);
   }
 
@@ -203,7 +213,7 @@ export class DcInterlock {
    */
   doubtBeforeLeave(node: NodeName): string | null {
     return this.#dispute(
-      this.#grants.holders.filter((one) => one.node === node && this.#seemsStopped(one)),
+      this.#grants.holders.filter((holder) => holder.node === node && this.#seemsStopped(holder)),
     );
   }
 
@@ -223,8 +233,8 @@ export class DcInterlock {
 
   #dispute(holders: readonly Pick<Holder, "resource" | "node">[]): string | null {
     const [first] = holders
-      .filter((one) => !this.#isBlockedAfterCrash(one))
-      .filter((one) => this.#probes.dispute(one));
+      .filter((holder) => !this.#isBlockedAfterCrash(holder))
+      .filter((holder) => this.#probes.dispute(holder));
     return first === undefined ? null : `${first.resource} may still run on ${first.node}`;
   }
 }

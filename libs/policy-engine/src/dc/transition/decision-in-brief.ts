@@ -22,7 +22,9 @@ export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
   const each = Math.max(CANDIDATES_EACH_MIN, Math.floor(CANDIDATES_MAX / acted.size));
   const trimmed = (assignment: Assignment): Assignment => {
     const alternative = firstAlternative(assignment);
-    const candidates = assignment.candidates.filter((candidate, at) => at < each || candidate === alternative);
+    const candidates = assignment.candidates.filter(
+      (candidate, at) => at < each || candidate === alternative,
+    );
     return { ...assignment, candidates };
   };
   const unmanaged = (decision.state?.resources ?? [])

@@ -34,7 +34,7 @@ import {
   type LinkEvent,
   REQUEST_TIMEOUT_MS,
 } from "./executor-link.ts";
-import { withoutInconclusiveProbes } from "./holder-probes.ts";
+import { resultsForLog } from "./operation-marks.ts";
 import {
   type AppliedCleanup,
   type Cancellation,
@@ -410,7 +410,7 @@ export class Executors {
 
   #forLog(node: NodeName, results: readonly OperationResult[]): readonly OperationResult[] {
     const { replica } = this.#options;
-    return withoutInconclusiveProbes(results, replica, node);
+    return resultsForLog(results, replica, node);
   }
 
   #request(requests: readonly OutgoingRequest[]): void {

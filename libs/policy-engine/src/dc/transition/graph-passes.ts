@@ -93,10 +93,7 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     reason:
       "An executor must know whether the ledger has a holder, and the stop of a rejected or merely " +
       "possible copy must not get its node fenced.",
-    apply: (plan, { replica, probes }) => ({
-      ...plan,
-      graph: withOperationMarks(plan.graph, replica, (one) => probes.isUnconfirmed(one)),
-    }),
+    apply: (plan, { replica }) => ({ ...plan, graph: withOperationMarks(plan.graph, replica) }),
   },
   {
     name: "adopt running operations",
@@ -107,7 +104,7 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     apply(plan, { replica, open, ended }) {
       const fitted = reconcile(plan.graph, open, asScheduled(replica));
       const outdatedBy = fitted.left.find(
-        (one) => ended.includes(one) && decidesState(one.operation),
+        (left) => ended.includes(left) && decidesState(left.operation),
       );
       if (outdatedBy !== undefined) return { outdatedBy };
       return withHold(plan, fitted);

@@ -2,11 +2,11 @@
  * Notices the end of a maintenance that a rule decides, such as a weekly window. The log shows no
  * change then, so only the DC can make the probes due. An instance lasts for one leadership term.
  */
-import { type Cib, configurationOf } from "@quorate/cib";
+import { configurationOf } from "@quorate/cib";
 import type { NodeName, ResourceId, WallMs } from "@quorate/core";
-import { type Rechecks, maintenanceSettings } from "@quorate/replica";
-import { readState } from "@quorate/scheduler";
-import { withRechecks } from "../../snapshot/with-rechecks.ts";
+import { type Rechecks, type Replica, maintenanceSettings } from "@quorate/replica";
+import { plannedState } from "../../planning/plan-transition.ts";
+import { schedulerInput } from "../../snapshot/scheduler-input.ts";
 
 interface Unmanaged {
   readonly primitives: ReadonlySet<ResourceId>;
@@ -18,16 +18,29 @@ export class MaintenanceRules {
   /** Null before the term's first decision. */
   #unmanaged: Unmanaged | null = null;
 
-  /** Call before every scheduler run. `transition` is the last one that has begun. */
-  withDueProbes(input: Cib, transition: number, wallMs: WallMs): Cib {
-    const settings = maintenanceSettings(configurationOf(input.root));
+  /** Call before every scheduler run. Returns the ledger's note, with the ends that rules caused. */
+  rechecks(replica: Replica, wallMs: WallMs): Rechecks {
+    this.#update(replica, wallMs);
+    const merged = (kind: keyof Rechecks): Map<string, number> => {
+      const all = new Map(replica.notes.rechecks[kind]);
+      for (const [name, last] of this.#rechecks[kind])
+        all.set(name, Math.max(last, all.get(name) ?? 0));
+      return all;
+    };
+    return { primitives: merged("primitives"), nodes: merged("nodes") };
+  }
+
+  #update(replica: Replica, wallMs: WallMs): void {
+    const settings = maintenanceSettings(configurationOf(replica.cib.root));
     if (!settings.hasRules) {
       this.#unmanaged = { primitives: new Set(), nodes: new Set() };
-      return withRechecks(input, this.#rechecks);
+      return;
     }
-    const { resources, nodes } = readState(input, wallMs);
+    const { resources, nodes } = plannedState(schedulerInput(replica), wallMs);
     const unmanaged = {
-      primitives: new Set(resources.filter((one) => !one.managed).map(({ configId }) => configId)),
+      primitives: new Set(
+        resources.filter(({ managed }) => !managed).map(({ configId }) => configId),
+      ),
       nodes: new Set(nodes.filter(({ maintenance }) => maintenance).map(({ name }) => name)),
     };
     // A window may have ended just before this term began
@@ -42,8 +55,7 @@ export class MaintenanceRules {
     };
     for (const kind of ["primitives", "nodes"] as const)
       for (const name of before[kind])
-        if (!unmanaged[kind].has(name)) this.#rechecks[kind].set(name, transition);
+        if (!unmanaged[kind].has(name)) this.#rechecks[kind].set(name, replica.transition);
     this.#unmanaged = unmanaged;
-    return withRechecks(input, this.#rechecks);
   }
 }

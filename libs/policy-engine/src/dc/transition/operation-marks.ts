@@ -4,8 +4,10 @@
  * an executor's history in the same way. Source: docs/internals/interlock.md.
  */
 import type { Cib } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
 import {
   BLOCKS_META,
+  type Blocking,
   HOLDER_META,
   INTERIM_META,
   type Interim,
@@ -20,7 +22,12 @@ import {
 import { OCF_EXIT, ocfExitName } from "@quorate/ocf";
 import {
   type Replica,
-  doubtfulCopy,
+  COPY_RULES,
+  type CopyRule,
+  copyAt,
+  hasInconclusiveProbe,
+  holderAt,
+  isInconclusive,
   holderDefinition,
   holdersOf,
   isArrival,
@@ -30,11 +37,12 @@ import {
 import type { Action, Graph } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
 
-export function withOperationMarks(
-  graph: Graph,
-  replica: Replica,
-  isUnconfirmed: (probe: OperationAction) => boolean,
-): Graph {
+const BLOCKING: Partial<Record<CopyRule["failedStop"], Blocking>> = {
+  blocks: "always",
+  "blocks if rejected": "rejection",
+};
+
+export function withOperationMarks(graph: Graph, replica: Replica): Graph {
   const known = lastKnownCib(replica);
   const actions = graph.actions.map((planned): Action => {
     if (!isOperation(planned)) return planned;
@@ -42,15 +50,32 @@ export function withOperationMarks(
     const marks = marksOf(action, replica);
     if (marks === null) return action;
     const marked = { ...action, meta: { ...action.meta, ...marks } };
-    return isProbe(action) && !isUnconfirmed(action)
+    return isProbe(action) && !hasInconclusiveProbe(replica, action)
       ? underHeldDefinition(marked, replica, known)
       : marked;
   });
   return { ...graph, actions };
 }
 
+/**
+ * Returns the results as the log must have them. The inconclusive probe of a holder counts as
+ * cancelled: the history has no such operation, so the last known state stands.
+ */
+export function resultsForLog(
+  results: readonly OperationResult[],
+  replica: Replica,
+  node: NodeName,
+): readonly OperationResult[] {
+  return results.map((reported) => {
+    const holder = holderAt(replica, { resource: reported.operation.resource, node });
+    const result = withMarksApplied(reported, holder?.role === "promoted");
+    const isKept = !isInconclusive(result) || holder === undefined;
+    return isKept ? result : { ...result, status: "cancelled" };
+  });
+}
+
 /** `isPromoted` is true if the ledger has a promoted holder on the result's node. */
-export function withMarksApplied(result: OperationResult, isPromoted: boolean): OperationResult {
+function withMarksApplied(result: OperationResult, isPromoted: boolean): OperationResult {
   const { operation, rc } = result;
   if (!isFailure(result)) return result;
   if (operation.task === "stop") {
@@ -87,7 +112,7 @@ function underArrivedDefinition(
   const { resource, node, task } = action;
   if (task !== "migrate_from" && task !== "stop" && !isProbe(action)) return action;
   const arrival = holdersOf(replica.ledger, resource).find(
-    (one) => isArrival(one) && one.resource === resource && one.node === node,
+    (holder) => isArrival(holder) && holder.resource === resource && holder.node === node,
   );
   const held = arrival && holderDefinition(replica, action);
   if (held === undefined) return action;
@@ -95,10 +120,10 @@ function underArrivedDefinition(
   const isUnchanged = graph.actions
     .filter(isOperation)
     .some(
-      (one) =>
-        one.resource === resource &&
-        one.node === arrival?.source &&
-        isSameDefinition({ agent: one.agent!, parameters: one.parameters }, held),
+      (other) =>
+        other.resource === resource &&
+        other.node === arrival?.source &&
+        isSameDefinition({ agent: other.agent!, parameters: other.parameters }, held),
     );
   if (isUnchanged || isSameDefinition({ ...action, agent: action.agent! }, held)) return action;
   // Only the next decision can see that the guest runs under an outdated definition
@@ -108,8 +133,9 @@ function underArrivedDefinition(
 
 function marksOf(action: OperationAction, replica: Replica): Record<string, string> | null {
   if (action.task === "stop") {
-    const blocks = doubtfulCopy(replica, action)?.blocks ?? null;
-    return blocks === null || BLOCKS_META in action.meta ? null : { [BLOCKS_META]: blocks };
+    const { state, doubt } = copyAt(replica, action);
+    const blocks = BLOCKING[COPY_RULES[doubt?.origin ?? state].failedStop];
+    return blocks === undefined || BLOCKS_META in action.meta ? null : { [BLOCKS_META]: blocks };
   }
   if (!isProbe(action) && action.task !== "start") return null;
   const isHeld = holdersOf(replica.ledger, action.resource).some(

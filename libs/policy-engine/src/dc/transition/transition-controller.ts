@@ -26,7 +26,6 @@ import { DcFencing, type FenceCompletion } from "../fencing/dc-fencing.ts";
 import type { DcFencingContext, LocalDistrust } from "../fencing/fence-operation.ts";
 import { DC_CHANGED } from "../../fence-state/interrupted-fencing.ts";
 import { FenceDelays } from "../fencing/fence-delays.ts";
-import { schedulerInput } from "../../snapshot/scheduler-input.ts";
 import { mayBeInMaintenance } from "../../node-state/maintenance.ts";
 import { devicesBefore } from "../fencing/implied-unfencing.ts";
 import { ReadingWait } from "../fencing/reading-wait.ts";
@@ -43,10 +42,9 @@ import { topOf } from "../../resource-state/related-resources.ts";
 import { type RunEnd, TransitionRun } from "./transition-run.ts";
 import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
 import { PendingNotifications } from "./pending-notifications.ts";
-import { DcInterlock } from "./dc-interlock.ts";
+import { DcInterlock, type SilentNodes } from "./dc-interlock.ts";
 import { DeletionWatch } from "./deletion-watch.ts";
 import { Settlement } from "./settlement.ts";
-import type { DcView } from "../../snapshot/ledger-facts.ts";
 import type { LastHeartbeats } from "../fencing/watchdog-countdown.ts";
 
 export interface TransitionControllerPorts {
@@ -83,8 +81,6 @@ export interface NewRun extends DecisionCause {
   readonly decision: DecisionInBrief;
   readonly term: number;
 }
-
-type SilentNodes = Omit<DcView, "holders">;
 
 const ALL_RESPOND: SilentNodes = { unresponsive: [], unclaimed: [] };
 
@@ -230,18 +226,12 @@ export class TransitionController {
     this.#ended = [];
     this.#deletions.onInput();
     this.#settlement.onInput();
-    const input = this.#interlock.onInput(this.#input(silent), wallMs);
-    return withPending(input, this.#leftover, wallMs);
+    return withPending(this.#interlock.nextInput(silent, wallMs), this.#leftover, wallMs);
   }
 
   /** Returns the input for a decision that will not be executed. */
   forecastInput(): Cib {
-    return this.#interlock.withDoubts(this.#input(ALL_RESPOND));
-  }
-
-  #input(silent: SilentNodes): Cib {
-    const { holders } = this.#interlock.passContext.grants;
-    return schedulerInput(this.#options.replica, { ...silent, holders });
+    return this.#interlock.input(ALL_RESPOND);
   }
 
   /** Call for every new scheduler decision, even if the decision is discarded. */
@@ -269,7 +259,8 @@ export class TransitionController {
       ended,
       pendingNotifications: this.#pendingNotifications,
     });
-    if ("outdatedBy" in plan) return ports.requestDecision(`${textOf(plan.outdatedBy.operation)} ended`);
+    if ("outdatedBy" in plan)
+      return ports.requestDecision(`${textOf(plan.outdatedBy.operation)} ended`);
     const { graph } = plan;
     const postponed = (decision.postponed ?? []).map((id) => topOf(replica, id));
     this.#held = new Set([...plan.held, ...postponed]);
@@ -317,7 +308,8 @@ export class TransitionController {
     this.#corrected = correctedResources(graph, replica);
     this.#interlock.guard(run, plan.heldProbes, () => this.#leftover);
     run.begin(time);
-    for (const [id, adopted] of plan.adopted) if (ended.includes(adopted)) run.actionSucceeded(id, time);
+    for (const [id, adopted] of plan.adopted)
+      if (ended.includes(adopted)) run.actionSucceeded(id, time);
   }
 
   /**
@@ -347,7 +339,8 @@ export class TransitionController {
     if (doubt !== null) this.#decideAgain(doubt, time);
     const corrected = this.#run?.end === null ? awaitingProbes(this.#corrected, this.#run) : null;
     if (corrected !== null) this.#decideAgain(`the history of ${corrected} was deleted`, time);
-    if (this.#deletions.outdatesPlan(run?.end === null)) ports.requestDecision("a deleted resource stopped");
+    if (this.#deletions.outdatesPlan(run?.end === null))
+      ports.requestDecision("a deleted resource stopped");
     if (run !== null && run.end !== null) this.#finish(run.graph, run.end, time);
     if (this.#series.takeDue(time.nowMs)) ports.requestConfirmation();
   }
@@ -357,12 +350,10 @@ export class TransitionController {
     const isRepeated = outcome === "failed" && detail === this.#lastFailure;
     this.#lastFailure = outcome === "failed" ? detail : null;
     // One cause raises one warning, however often the transition is retried
-    this.#close(
-      isRepeated ? { outcome: "aborted", detail: `failed again: ${detail}` } : end,
-      time,
-    );
+    this.#close(isRepeated ? { outcome: "aborted", detail: `failed again: ${detail}` } : end, time);
     // The same input would give the same cycle, at once and without end
-    if (outcome === "failed" && !(isRepeated && hasCycle)) this.#options.ports.requestDecision(detail);
+    if (outcome === "failed" && !(isRepeated && hasCycle))
+      this.#options.ports.requestDecision(detail);
     if (outcome === "complete") this.#series.onComplete(graph, time.nowMs);
   }
 
@@ -450,7 +441,8 @@ export class TransitionController {
   /** True if the running transition cancels a recurring operation of this resource on the node. */
   #isCancelling(node: NodeName, { operation }: OperationResult): boolean {
     return (this.#run?.graph.actions ?? []).some(
-      (action) => action.task === "cancel" && action.node === node && action.resource === operation.resource,
+      (action) =>
+        action.task === "cancel" && action.node === node && action.resource === operation.resource,
     );
   }
 
@@ -603,7 +595,8 @@ export class TransitionController {
     done: "fenced" | "unfenced" = "fenced",
   ): void {
     const { requestDecision } = this.#options.ports;
-    if (!succeeded) requestDecision(`${done === "fenced" ? "fencing" : "unfencing"} failed: ${detail}`);
+    if (!succeeded)
+      requestDecision(`${done === "fenced" ? "fencing" : "unfencing"} failed: ${detail}`);
     else if (actionId === null) requestDecision(`${target} was ${done}`);
     if (actionId === null) return;
     if (this.#run?.graph.actions[actionId]?.meta[INTERIM_META] !== undefined && succeeded)

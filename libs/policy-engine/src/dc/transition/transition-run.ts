@@ -81,7 +81,9 @@ export class TransitionRun {
   }) {
     this.transition = options.transition;
     this.trigger = options.trigger;
-    this.#walk = new Walk(options.graph, options.nodeActionLimit, (action) => this.#quick.has(action));
+    this.#walk = new Walk(options.graph, options.nodeActionLimit, (action) =>
+      this.#quick.has(action),
+    );
     this.#session = options.session;
     this.#replica = options.replica;
     this.#ports = options.ports;

@@ -6,7 +6,8 @@
 import { type Cib, configurationOf, makeCib } from "@quorate/cib";
 import type { MonotonicMs, NodeName, Time, WallMs } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
-import { readState } from "@quorate/scheduler";
+import { isUnconfirmed } from "@quorate/replica";
+import { plannedState } from "../../planning/plan-transition.ts";
 import type { Graph } from "@quorate/transition";
 import type { DcEffect } from "../../io/effects.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
@@ -136,8 +137,8 @@ export class CrashLoops {
     const loss = {
       node,
       survivors,
-      state: readState(input, wallMs),
-      unconfirmed: factsOf(input).unconfirmed,
+      state: plannedState(input, wallMs),
+      unconfirmed: factsOf(input).copies.filter(isUnconfirmed),
     };
     const { isFailover, recoversFailure, stranded } = forecastFailover(loss, graph);
     if (!isFailover) return "its loss would cause no failover";

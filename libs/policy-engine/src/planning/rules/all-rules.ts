@@ -9,7 +9,6 @@ import {
 } from "./begun-migrations.ts";
 import { completeClones } from "./clone-completion.ts";
 import { holdDepartures } from "./departures.ts";
-import { pinsBesideDoubts, reportDoubts } from "./doubtful-copies.ts";
 import {
   avoidFailedTargets,
   followFailedMigrations,
@@ -23,17 +22,21 @@ import { pinsForMigrations } from "./moving-storage.ts";
 import { orderNestedGuests } from "./nested-guests.ts";
 import { suspendPingCycles } from "./ping-cycles.ts";
 import { markPinnedMonitors } from "./pinned-monitors.ts";
-import { markRechecks } from "./recheck-marks.ts";
 import type { FactRule, GraphRule, PlacementRule } from "./rule.ts";
 import { gatherPartners } from "./scattered-partners.ts";
 import { limitLastMigrations, stopsBeforeDeadline } from "./shutdown-deadline.ts";
 import { pinsOfStranded } from "./spared-services.ts";
 import { bansBesideSplitGroups } from "./split-groups.ts";
 import {
+  assumeCopies,
   bansBesideUnconfirmed,
   bansBesideUnseen,
+  markRechecks,
+  pinsBesideDoubts,
   pinsOfUnconfirmed,
-} from "./unconfirmed-copies.ts";
+  resolveDoubts,
+  stopsOfOutweighed,
+} from "./uncertain-copies.ts";
 import { holdForUnreachable } from "./unreachable-holders.ts";
 import { bansFromUnresponsive, holdForUnresponsive } from "./unresponsive-nodes.ts";
 import { bansBesideFailed } from "./unserved-users.ts";
@@ -41,6 +44,7 @@ import { holdSuccessors } from "./waiting-successors.ts";
 
 /** These need only the facts, and apply from the scheduler's first run on. */
 export const FACT_RULES: readonly FactRule[] = [
+  assumeCopies,
   bansFromUnresponsive,
   bansBesideUnconfirmed,
   bansOfFailingStarts,
@@ -50,6 +54,7 @@ export const FACT_RULES: readonly FactRule[] = [
 
 /** After each run, the first rule that has a new restriction causes another run. */
 export const PLACEMENT_RULES: readonly PlacementRule[] = [
+  stopsOfOutweighed,
   pinsOfUnconfirmed,
   pinsBesideDoubts,
   pinsOfSurvivors,
@@ -81,7 +86,7 @@ export const GRAPH_RULES: readonly GraphRule[] = [
   followFailedMigrations,
   searchVanishedGuests,
   limitLastMigrations,
-  reportDoubts,
+  resolveDoubts,
   holdDepartures,
   holdSuccessors,
   holdForUnresponsive,

@@ -4,7 +4,7 @@
  */
 import { INTERIM_META, type Interim, changesState, isProbe } from "@quorate/executor";
 import { formerUses, usesOf } from "@quorate/interlock";
-import { lastOperationOf, resourceHistory } from "@quorate/replica";
+import { isUnconfirmed, lastOperationOf, resourceHistory } from "@quorate/replica";
 import {
   type Node,
   type Resource,
@@ -122,13 +122,13 @@ function unfinished(guest: Resource, draft: Draft): readonly Unfinished[] {
   const target = partial?.target ?? guest.runningOn[0];
   if (source === undefined || target === undefined || source === target) return [];
   const resource = displayId(guest);
-  const { doubtful, unconfirmed, unresponsive } = draft.facts;
+  const { copies, unresponsive } = draft.facts;
   const isUsable = ({ name, online, unclean, maintenance }: Node): boolean =>
     online && !unclean && !maintenance && !unresponsive.some(({ node }) => node === name);
   const isHealthy =
     !guest.failed &&
     guest.runningOn.length === (partial === null ? 1 : 2) &&
-    ![...doubtful, ...unconfirmed].some((one) => one.resource === resource);
+    !copies.some((copy) => copy.resource === resource && (copy.doubt || isUnconfirmed(copy)));
   if (!guest.managed || guest.orphan || !isHealthy || ![source, target].every(isUsable)) return [];
   const users = partial === null ? usersOn(guest, source, draft) : [];
   const task = partial === null ? "stop" : "migrate_from";

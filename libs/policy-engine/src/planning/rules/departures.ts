@@ -1,10 +1,10 @@
 /** Decides whether a node may leave. One that left with a managed copy active would be fenced. */
 import type { NodeName } from "@quorate/core";
 import { isProbe } from "@quorate/executor";
-import { configuredId } from "@quorate/replica";
+import { configuredId, isUnconfirmed } from "@quorate/replica";
 import { type Action, type Edge, type Graph, withPredecessors } from "@quorate/transition";
 import { isOperation } from "../../io/action-to-operation.ts";
-import { type Place, placeKey } from "../../snapshot/facts.ts";
+import { type Place, placesOf } from "../../snapshot/facts.ts";
 import type { Hold } from "../graph/hold-back.ts";
 import type { Draft, Ruling } from "./rule.ts";
 
@@ -24,14 +24,14 @@ export function holdWhileBusy(graph: Graph, busy: readonly NodeName[]): Hold {
 
 /** The probe of an unconfirmed copy may stay inconclusive for ever. */
 function waitsForProbes({ actions }: Graph, { facts }: Draft): readonly Edge[] {
-  const unconfirmed = new Set(facts.unconfirmed.map(placeKey));
+  const unconfirmed = placesOf(facts.copies.filter(isUnconfirmed));
   const probes = actions
     .filter(isOperation)
-    .filter((one) => isProbe(one) && !unconfirmed.has(placeKey(one)));
+    .filter((action) => isProbe(action) && !unconfirmed.has(action));
   const fencings = actions.filter(({ kind }) => kind === "fence");
   const urgent = withPredecessors(actions, [...probes, ...fencings]);
   return actions
-    .filter((one) => isDeparture(one) && !urgent.has(one.id))
+    .filter((action) => isDeparture(action) && !urgent.has(action.id))
     .flatMap((departure) =>
       probes
         .filter(({ node }) => node === departure.node)
@@ -41,14 +41,14 @@ function waitsForProbes({ actions }: Graph, { facts }: Draft): readonly Edge[] {
 
 /** The DC leaves after the other nodes, but does not wait for one that stays. */
 function holdBesidePins(graph: Graph, { restrictions, facts, decision }: Draft): Hold {
-  const hidden = new Set(facts.doubtful.filter(({ isHidden }) => isHidden).map(placeKey));
+  const outweighed = placesOf(facts.copies.filter(({ assumed }) => assumed === "stopped"));
   const isManaged = ({ resource, node }: Place): boolean =>
     !decision.state.resources.some(
-      (one) =>
-        !one.managed && one.runningOn.includes(node) && one.configId === configuredId(resource),
+      ({ managed, runningOn, configId }) =>
+        !managed && runningOn.includes(node) && configId === configuredId(resource),
     );
   const nodes = restrictions
-    .filter((one) => one.kind === "pin" && !hidden.has(placeKey(one)) && isManaged(one))
+    .filter((pin) => pin.kind === "pin" && !outweighed.has(pin) && isManaged(pin))
     .map(({ node }) => node);
   return { reason: "a resource is pinned on the node", skipped: departuresOf(graph, nodes) };
 }
@@ -63,7 +63,7 @@ function holdForArrivals(graph: Graph, { facts }: Draft): Hold {
 }
 
 function departuresOf({ actions }: Graph, nodes: readonly NodeName[]): readonly Action[] {
-  return actions.filter((one) => isDeparture(one) && nodes.includes(one.node!));
+  return actions.filter((action) => isDeparture(action) && nodes.includes(action.node!));
 }
 
 function isDeparture({ task }: Action): boolean {

@@ -72,12 +72,14 @@ export function searchVanishedGuests({ actions }: Graph, { facts, decision }: Dr
     .filter(isOperation)
     .filter((one) => (one.task === "start" || one.intervalMs > 0) && isGuest(one))
     .map(({ id }) => ({ action: id, meta: { [MIGRATABLE_META]: "true" } }));
-  const ends = facts.crashed.filter(isGuest).flatMap(({ resource, node }) =>
-    actions
-      .filter((one) => one.node === node)
-      .filter((one) => one.kind === "fence" || (one.task === "stop" && one.resource === resource))
-      .map(({ id }) => ({ action: id, meta: { [INTERIM_META]: "probes" satisfies Interim } })),
-  );
+  const ends = facts.copies
+    .filter((copy) => copy.crashedAs && isGuest(copy))
+    .flatMap(({ resource, node }) =>
+      actions
+        .filter((one) => one.node === node)
+        .filter((one) => one.kind === "fence" || (one.task === "stop" && one.resource === resource))
+        .map(({ id }) => ({ action: id, meta: { [INTERIM_META]: "probes" satisfies Interim } })),
+    );
   return { marks: [...labels, ...ends] };
 }
 

@@ -9,7 +9,7 @@ import { configuredId } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import { fencesOnFailure, isOperation } from "../../io/action-to-operation.ts";
 import { isColocatedUser } from "../../resource-state/related-resources.ts";
-import { type Facts, type Place, placeKey } from "../../snapshot/facts.ts";
+import { type ListedCopy, type Place, placeKey } from "../../snapshot/facts.ts";
 import type { Conflict } from "../graph/user-orderings.ts";
 import type { Draft, Restriction, Ruling } from "./rule.ts";
 
@@ -41,7 +41,7 @@ export function stopsOfUsers(draft: Draft): readonly Restriction[] {
 export function markStopsBesideUsers({ actions }: Graph, draft: Draft): Ruling {
   const passing = draft.ordered.conflicts.filter((one) => isPassed(one, draft));
   const stops = actions.filter(isOperation).filter(({ task }) => task === "stop");
-  const demoted = draft.facts.crashed.filter((one) => hasUserOfPromotion(one, stops, draft));
+  const demoted = draft.facts.copies.filter((copy) => hasUserOfPromotion(copy, stops, draft));
   const copies = new Set([...passing.map(({ step }) => step), ...demoted].map(placeKey));
   const marks = stops
     .filter((one) => copies.has(placeKey(one)))
@@ -51,11 +51,11 @@ export function markStopsBesideUsers({ actions }: Graph, draft: Draft): Ruling {
 
 /** Once an earlier transition has demoted a crashed primary, its stop no longer has a conflict. */
 function hasUserOfPromotion(
-  { resource, node, role }: Facts["crashed"][number],
+  { resource, node, crashedAs }: ListedCopy,
   stops: readonly Place[],
   { configuration, decision }: Draft,
 ): boolean {
-  if (role !== "promoted") return false;
+  if (crashedAs !== "promoted") return false;
   const stopping = stops
     .filter((one) => one.node === node)
     .map((one) => configuredId(one.resource));
@@ -74,7 +74,8 @@ function hasUserOfPromotion(
 
 /** True if the step recovers a crashed copy, and need not wait for the user. */
 function isPassed({ step, user }: Conflict, { facts, configuration, decision }: Draft): boolean {
-  if (!facts.crashed.some((one) => placeKey(one) === placeKey(step))) return false;
+  if (!facts.copies.some((copy) => copy.crashedAs && placeKey(copy) === placeKey(step)))
+    return false;
   if (step.task === "demote" && fencesOnFailure(step)) return false;
   const provider = configuredId(step.resource);
   const hasFailed = decision.state.resources.some(

@@ -4,14 +4,14 @@
  */
 import { attribute } from "@quorate/cib";
 import { gainOf, usesOf } from "@quorate/interlock";
-import { configuredId, resourceIndex } from "@quorate/replica";
+import { configuredId, isUnconfirmed, resourceIndex } from "@quorate/replica";
 import type { Amendment } from "@quorate/scheduler";
 import type { Action, Graph } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
 import { activeOn } from "../../resource-state/active-resources.ts";
 import { exclusiveNodes } from "../../resource-state/exclusive-nodes.ts";
 import { isSingle, topOf } from "../../resource-state/related-resources.ts";
-import { placeKey } from "../../snapshot/facts.ts";
+import { placesOf } from "../../snapshot/facts.ts";
 import type { Draft, Ruling, Snapshot } from "./rule.ts";
 
 /** No resource is placed on an unresponsive node, unless it already runs there. */
@@ -37,11 +37,11 @@ export function holdForUnresponsive(graph: Graph, { facts, configuration }: Draf
   if (facts.unresponsive.length === 0) return {};
   const operations = graph.actions.filter(isOperation);
   const silent = new Set(facts.unresponsive.map(({ node }) => node));
-  const unconfirmed = new Set(facts.unconfirmed.map(placeKey));
-  const isUnawaited = (one: OperationAction): boolean =>
-    one.task === "monitor" && unconfirmed.has(placeKey(one));
+  const unconfirmed = placesOf(facts.copies.filter(isUnconfirmed));
+  const isUnawaited = (action: OperationAction): boolean =>
+    action.task === "monitor" && unconfirmed.has(action);
   const local = operations.filter(({ node }) => silent.has(node));
-  const awaited = local.filter((one) => !isUnawaited(one));
+  const awaited = local.filter((action) => !isUnawaited(action));
   const endangered = new Set(
     facts.unresponsive
       .flatMap(({ stopping }) => stopping)
@@ -55,12 +55,14 @@ export function holdForUnresponsive(graph: Graph, { facts, configuration }: Draf
         reason: "the node does not respond",
         actions: awaited,
         skipped: local.filter(isUnawaited),
-        resources: awaited.filter((one) => !isPassive(one)).map(({ resource }) => resource),
+        resources: awaited.filter((action) => !isPassive(action)).map(({ resource }) => resource),
       },
       {
         reason: "an earlier DC may be stopping a resource that it needs",
         resources: operations
-          .filter((one) => endangered.has(`${configuredId(one.resource)} ${gainOf(one)?.role}`))
+          .filter((action) =>
+            endangered.has(`${configuredId(action.resource)} ${gainOf(action)?.role}`),
+          )
           .map(({ resource }) => resource),
       },
     ],

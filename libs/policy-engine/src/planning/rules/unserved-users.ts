@@ -12,7 +12,7 @@ import {
   oneWayUsesOf,
   usesOf,
 } from "@quorate/interlock";
-import { configuredId } from "@quorate/replica";
+import { COPY_RULES, configuredId, isUnconfirmed } from "@quorate/replica";
 import type { ResourceState } from "@quorate/scheduler";
 import { gainsIn } from "../../io/action-to-operation.ts";
 import type { Draft, Restriction } from "./rule.ts";
@@ -61,11 +61,10 @@ export function bansBesideFailed(draft: Draft): readonly Restriction[] {
 /** An asymmetrical order only asks that the copy has started. */
 function neededUses({ configId, runningOn }: ResourceState, draft: Draft): readonly Use[] {
   const { configuration, facts } = draft;
-  const hasNeverRun = facts.unconfirmed.some(
-    (one) =>
-      one.hasNeverRun && configuredId(one.resource) === configId && runningOn.includes(one.node),
-  );
-  const oneWay = hasNeverRun ? oneWayUsesOf(configuration, configId) : [];
+  const neverServes = facts.copies
+    .filter((copy) => isUnconfirmed(copy) && COPY_RULES[copy.state].serves === "no")
+    .some(({ resource, node }) => configuredId(resource) === configId && runningOn.includes(node));
+  const oneWay = neverServes ? oneWayUsesOf(configuration, configId) : [];
   return [...usesOf(configuration, configId), ...oneWay];
 }
 

@@ -1,6 +1,7 @@
 import { type XmlElement, children } from "@quorate/cib";
 import { type WithNodes, nodeOfEntry } from "../../model/find-node.ts";
 import type { Node } from "../../model/working-types.ts";
+import { type AmendedHistories, assumedEntry } from "./amended-histories.ts";
 import { type HistoryEntry, historyElements, readHistoryEntry } from "./history-entry.ts";
 
 /**
@@ -9,17 +10,21 @@ import { type HistoryEntry, historyElements, readHistoryEntry } from "./history-
  */
 export class HistoryIndex {
   readonly #status: XmlElement | null;
+  readonly #amended: AmendedHistories;
   /**
    * The entries by node and resource id. The map is built on first use, because only live
    * migrations need it.
    */
   #entries: Map<string, HistoryEntry[]> | null = null;
 
-  constructor(status: XmlElement | null) {
+  constructor(status: XmlElement | null, amended: AmendedHistories) {
+    this.#amended = amended;
     this.#status = status;
   }
 
   of(cluster: WithNodes, node: Node, id: string): readonly HistoryEntry[] {
+    const { assumed } = this.#amended.of(node.name, id);
+    if (assumed !== undefined) return [assumedEntry(id, assumed)];
     this.#entries ??= readAll(cluster, this.#status);
     return this.#entries.get(`${node.index} ${id}`) ?? [];
   }

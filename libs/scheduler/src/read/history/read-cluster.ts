@@ -1,6 +1,7 @@
 /** Reads the CIB into the current cluster state. This is the first phase of every decision. */
 import type { Cib, XmlElement } from "@quorate/cib";
 import { type Steps, runAtOnce } from "@quorate/core";
+import { type Amendment, applyFencings } from "../../actions/amendments.ts";
 import { fenceAction } from "../../actions/fence-action.ts";
 import { ActionTable } from "../../model/action-table.ts";
 import type { Cluster } from "../../model/cluster.ts";
@@ -12,6 +13,7 @@ import { IdIndex } from "../attribute-sets.ts";
 import { outlineOf } from "../fencing-and-remote-summary.ts";
 import { readResources } from "../configured-resources.ts";
 import { definitionsOf } from "../resource-definition.ts";
+import { AmendedHistories } from "./amended-histories.ts";
 import { hasPlainFailCounts } from "./fail-counts.ts";
 import { readHealth } from "../health.ts";
 import { HistoryIndex } from "./history-index.ts";
@@ -29,23 +31,24 @@ export interface KnownState {
   readonly histories: readonly NodeHistory[];
 }
 
+export interface ReadOptions {
+  readonly ignoresStickiness?: boolean;
+  readonly amendments?: readonly Amendment[];
+}
+
 const EMPTY: XmlElement = { name: "", attributes: {}, children: [], place: null };
 
 /** Reads the cluster state at wall-clock time `nowMs`. Missing sections count as empty. */
-export function readCluster(
-  cib: Cib,
-  nowMs: number,
-  ignoresStickiness: boolean = false,
-): KnownState {
-  return runAtOnce(readClusterInSteps(cib, nowMs, ignoresStickiness));
+export function readCluster(cib: Cib, nowMs: number, options: ReadOptions = {}): KnownState {
+  return runAtOnce(readClusterInSteps(cib, nowMs, options));
 }
 
 export function* readClusterInSteps(
   cib: Cib,
   nowMs: number,
-  ignoresStickiness: boolean = false,
+  { ignoresStickiness = false, amendments = [] }: ReadOptions = {},
 ): Steps<KnownState> {
-  const cluster = emptyCluster(cib, nowMs, ignoresStickiness);
+  const cluster = emptyCluster(cib, nowMs, ignoresStickiness, new AmendedHistories(amendments));
   const configuration = child(cib.root, "configuration") ?? EMPTY;
   const resources = child(configuration, "resources") ?? EMPTY;
   const { remoteNodes, connections } = outlineOf(cluster.definitions, configuration);
@@ -55,6 +58,7 @@ export function* readClusterInSteps(
   for (const resource of cluster.allResources) evaluateParameterRules(cluster, resource);
   const status = child(cib.root, "status") ?? EMPTY;
   readNodeStates(cluster, status);
+  applyFencings(cluster, amendments);
   // Create the fence actions now, as optional ones, because the order in which actions are created
   // determines the order in which later phases visit them.
   for (const node of cluster.nodes)
@@ -69,7 +73,12 @@ export function* readClusterInSteps(
   return { cluster, histories };
 }
 
-function emptyCluster(cib: Cib, nowMs: number, ignoresStickiness: boolean): Cluster {
+function emptyCluster(
+  cib: Cib,
+  nowMs: number,
+  ignoresStickiness: boolean,
+  amended: AmendedHistories,
+): Cluster {
   const { root } = cib;
   const timeZone = clusterValue(cib, "time-zone");
   const configuration = child(root, "configuration") ?? EMPTY;
@@ -117,7 +126,8 @@ function emptyCluster(cib: Cib, nowMs: number, ignoresStickiness: boolean): Clus
     promotionTickets: new Map(),
     locks: new Map(),
     nodePriorities: new Map(),
-    history: new HistoryIndex(child(root, "status")),
+    amended,
+    history: new HistoryIndex(child(root, "status"), amended),
     failedOperations: [],
     expiredMonitors: new Set(),
     deferred: [],

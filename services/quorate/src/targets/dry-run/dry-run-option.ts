@@ -59,7 +59,7 @@ async function tryChange(
   preview: Preview,
 ): Promise<number> {
   const real = await cli.client();
-  const before = await fetchCib(real);
+  const before = await fetchCib(real, { withFacts: true });
   const nowMs = cli.environment.wallMs();
   const tried = inMemoryCluster(real, before, nowMs);
   const say = (): void => {};
