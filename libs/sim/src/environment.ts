@@ -68,6 +68,7 @@ export interface Environment {
   readonly machineFacts: ReadonlyMap<NodeName, MachineFacts>;
 
   // Checkers
+  readonly checksInvariants: boolean;
   readonly checker: Checker;
   readonly survivors: FencingSurvivors;
   readonly heard: ReachableNodes;

@@ -198,7 +198,7 @@ export class World implements Environment {
   /** The site that the cluster runs beside its groups. */
   workload: Workload | null = null;
   readonly #foundingLevel: number | undefined;
-  readonly #checksInvariants: boolean;
+  readonly checksInvariants: boolean;
   readonly #mutation: Mutation | null;
   readonly #health: Health;
   #number = 0;
@@ -220,7 +220,7 @@ export class World implements Environment {
     this.prng = new Prng(seed);
     this.#mutation = mutation;
     this.#foundingLevel = options.foundingLevel;
-    this.#checksInvariants = options.checksInvariants ?? true;
+    this.checksInvariants = options.checksInvariants ?? true;
     this.groups = groups;
     this.initialNodes = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
     this.names = this.initialNodes;
@@ -460,7 +460,7 @@ export class World implements Environment {
   }
 
   sendPacket(from: NodeName, to: NodeName, original: Packet): void {
-    const isNew = !this.#checksInvariants || this.checker.entries === 0;
+    const isNew = !this.checksInvariants || this.checker.entries === 0;
     const packet = isNew ? withFoundingLevel(original, this.#foundingLevel) : original;
     this.checker.sent(packet);
     const { storeId: _, ...unsigned } = packet;

@@ -31,6 +31,7 @@ import {
 import type { Position } from "@quorate/notifier";
 import type { LocalRequest } from "@quorate/executor";
 import { checkTicksCoalesced } from "../checks/bounded-queues.ts";
+import { SettledPlans } from "../checks/settled-plans.ts";
 import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
 import { spoilNotes, spoiledInput } from "../faults/manual-work-mutations.ts";
@@ -72,6 +73,7 @@ export class PolicyEngine {
   readonly #host: EngineHost;
   readonly #writer: Writer;
   readonly #store: LogStore;
+  readonly #plans = new SettledPlans();
   #loop: PolicyLoop | null = null;
   #tasks: BackgroundTasks | null = null;
   #proxy: ProxyHeartbeats | null = null;
@@ -228,6 +230,7 @@ export class PolicyEngine {
   /** Wraps the engine so that the checkers observe each step. */
   #observed(engine: Engine): Pick<Engine, "step" | "pending"> {
     const { node, world } = this.#host;
+    const plans = world.checksInvariants ? this.#plans : null;
     return {
       get pending() {
         return engine.pending;
@@ -239,6 +242,7 @@ export class PolicyEngine {
         world.peerFailovers?.afterEngineStep(node);
         world.workload?.afterEngineStep(engine);
         if (world.checker.afterEngineStep(node.name, engine)) world.onLeader(node.name);
+        plans?.afterEngineStep(engine);
         return effects;
       },
     };
@@ -353,6 +357,7 @@ export class PolicyEngine {
       const decision = planTransition(spoiledInput(cib, world), wallMs);
       if (about !== undefined) this.#tasks?.problems.onDecision(serviceOutlook(decision));
       const graph = world.workload?.onScheduled(decision.graph) ?? decision.graph;
+      if (about !== undefined) this.#plans.onDecision({ cib, wallMs }, decision.graph, graph);
       this.post({
         kind: "scheduled",
         token,

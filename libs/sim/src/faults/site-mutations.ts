@@ -1,6 +1,6 @@
 /** The deliberate bugs that only the commands of a site expose. */
 import { DiskRule, Interlock } from "@quorate/interlock";
-import { GRAPH_PASSES, Grants } from "@quorate/policy-engine";
+import { GRAPH_PASSES, Grants, PlanSeries } from "@quorate/policy-engine";
 import type { Command, Replica } from "@quorate/replica";
 import { type Undo, replace, together } from "./patch-methods.ts";
 
@@ -10,6 +10,7 @@ export type SiteMutation =
   | "rejoin-not-probed"
   | "cleanup-erases-state"
   | "deletion-unordered"
+  | "transition-unconfirmed"
   | "grants-ignored"
   | "copies-unchecked"
   | "users-unchecked"
@@ -46,6 +47,11 @@ export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
     patch: withoutCopyRule,
   },
   "deletion-unordered": { ...OF_SITES, fault: "no remaining user stops for a deleted resource" },
+  "transition-unconfirmed": {
+    ...OF_SITES,
+    fault: "no decision follows a complete transition",
+    patch: () => replace(PlanSeries, "onComplete", () => () => {}),
+  },
   "grants-ignored": {
     ...OF_PAIRS,
     fault: "a start that has no result yet does not count as a holder",

@@ -1,0 +1,64 @@
+/**
+ * Checks that an idle DC has nothing left to do: a fresh plan has only operations that the DC's last
+ * plan had too, and that it has therefore held, or refused to repeat. The fresh plan has the input
+ * that every node can build, apart from the members that do not answer the DC. So this also
+ * compares the DC's decisions with predictions.
+ */
+import type { Cib } from "@quorate/cib";
+import type { WallMs } from "@quorate/core";
+import {
+  type Engine,
+  factsOf,
+  planTransition,
+  schedulerInput,
+  withFacts,
+} from "@quorate/policy-engine";
+import type { Graph } from "@quorate/transition";
+import { Violation } from "./violation.ts";
+
+interface Question {
+  readonly cib: Cib;
+  readonly wallMs: WallMs;
+}
+
+export class SettledPlans {
+  #last: (Question & { readonly operations: ReadonlySet<string> }) | null = null;
+  #checked: Cib | null = null;
+  #hasLied = false;
+
+  /** Call for every decision of the DC. `delivered` differs from `planned` if the scheduler lies. */
+  onDecision(question: Question, planned: Graph, delivered: Graph): void {
+    this.#last = { ...question, operations: operationsOf(planned) };
+    this.#checked = null;
+    this.#hasLied ||= delivered !== planned;
+  }
+
+  afterEngineStep(engine: Engine): void {
+    const { replica } = engine;
+    if (engine.isDcUnsettled && !this.#hasLied)
+      throw new Violation(`unsettled: the DC keeps planning ${textOf(this.#last!.operations)}`);
+    if (this.#last === null || this.#checked === replica.cib || !engine.isDcIdle) return;
+    this.#checked = replica.cib;
+    const { unresponsive } = factsOf(this.#last.cib);
+    const input = withFacts(schedulerInput(replica), { unresponsive });
+    // At a later time, a rule may be due that the DC's next tick will notice
+    const { graph } = planTransition(input, this.#last.wallMs, "none");
+    const forgotten = operationsOf(graph).difference(this.#last.operations);
+    if (forgotten.size > 0)
+      throw new Violation(`unsettled: the DC is idle, but a fresh plan has ${textOf(forgotten)}`);
+  }
+}
+
+function operationsOf({ actions }: Graph): ReadonlySet<string> {
+  return new Set(
+    actions
+      .filter(({ kind }) => kind !== "pseudo")
+      .map(
+        ({ task, resource, node, intervalMs }) => `${task}/${intervalMs} ${resource} on ${node}`,
+      ),
+  );
+}
+
+function textOf(operations: ReadonlySet<string>): string {
+  return [...operations].slice(0, 5).join(", ");
+}
