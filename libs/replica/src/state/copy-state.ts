@@ -27,7 +27,18 @@ export interface CopyRule {
   readonly failedStop: "fences" | "blocks" | "blocks if rejected" | "as before" | "is not tried";
 }
 
-export type CopyState = keyof typeof COPY_RULES;
+export type CopyState =
+  | ("absent" | "active" | "crashed" | "unverified")
+  | (
+      | "failedProbe"
+      | "failedRecheck"
+      | "rejected"
+      | "invalid"
+      | "cleanedUp"
+      | "blocked"
+      | "failedStop"
+    )
+  | ("cannotProbe" | "neverRan");
 
 /**
  * Invariants:
@@ -53,7 +64,7 @@ export interface Doubt extends Pick<DoubtfulCopy, "isUnexpected" | "followsMaint
   readonly correctable?: "monitor" | "stop";
 }
 
-export const COPY_RULES = {
+export const COPY_RULES: Readonly<Record<CopyState, CopyRule>> = {
   absent: rule("no operation shows it", "no", "no", null, "fences"),
   active: rule("its last operation shows it", "yes", "yes", null, "fences"),
   crashed: rule("a monitor has found it not running", "yes", "no", "stop", "fences"),
@@ -70,7 +81,7 @@ export const COPY_RULES = {
     serves: "unknown",
   },
   neverRan: possible("the same, after a rejected start", "probe", "is not tried"),
-} satisfies Record<string, CopyRule>;
+};
 
 /** Its CIB must have the last known states: see `lastKnownCib`. */
 export type CopySource = Pick<Replica, "cib" | "nodes" | "ledger" | "notes" | "featureLevel">;

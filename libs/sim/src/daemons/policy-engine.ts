@@ -364,7 +364,8 @@ export class PolicyEngine {
         decision: graph === decision.graph ? decision : { ...decision, graph },
       });
     };
-    this.process.after(2 + world.prng.below(10), decide);
+    // A confirmation draws no number, so that an empty one leaves the rest of the run as it is
+    this.process.after(2 + (about?.isConfirmation ? token % 10 : world.prng.below(10)), decide);
   }
 }
 

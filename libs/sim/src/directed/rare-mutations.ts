@@ -13,7 +13,7 @@ import { World } from "../world.ts";
 import { type DirectedMutation, STILL_RUNS } from "./directed-mutation.ts";
 import { BY_WATCHDOG } from "./reset-scenarios.ts";
 import { eraseUnreadMessage } from "./sbd-scenarios.ts";
-import { prefer, primitive } from "./scripted-cib.ts";
+import { pairs, prefer, primitive } from "./scripted-cib.ts";
 import { ScriptedSite } from "./scripted-site.ts";
 import { Stage } from "./stage.ts";
 import { isIn, start } from "./two-node-scenarios.ts";
@@ -34,6 +34,7 @@ export const RARE_MUTATIONS: readonly DirectedMutation[] = [
   rare("sbd-one-read-is-enough", readOnlyDiskWithoutMessage, STILL_RUNS),
   rare("delay-runs-in-outage", splitWhileDeviceRefuses, /^n2 fences although no device answers/),
   rare("removal-unchecked", removeStoppedHolder, /^db runs twice/),
+  rare("transition-unconfirmed", correctRejectedParameter, /^unsettled: .* has start\/0 g0-fs/),
 ];
 
 function rare(name: Mutation, scenario: () => void, want: RegExp): DirectedMutation {
@@ -133,4 +134,19 @@ function removeStoppedHolder(): void {
   site.run(3_000);
   site.send({ kind: "members", change: "remove", node: "n1" });
   if (site.within(10_000, () => site.on("db").length > 1)) throw new Violation("db runs twice");
+}
+
+/** The first transition only clears the failure that bans the resource from all nodes. */
+function correctRejectedParameter(): void {
+  const stage = new Stage({});
+  stage.world.agentFault = ({ task, parameters }) =>
+    task === "start" && parameters["size"] === "bad" ? 6 : null;
+  for (const size of ["bad", "large"]) {
+    const set = pairs("instance_attributes", "g0-fs-size", { size });
+    const xml = `<primitive id="g0-fs">${set}</primitive>`;
+    const change = { section: "resources", xml, parentId: null, allowCreate: true } as const;
+    const operation = { kind: "modify", ...change } as const;
+    stage.send(stage.dc, (about) => ({ kind: "cib", by: "root", operation, ...about }));
+    stage.run(1_500);
+  }
 }

@@ -160,3 +160,39 @@ test("large CIBs and their decisions arrive whole and in order", async () => {
     decisions.map((decision, token) => ({ kind: "scheduled", token, decision })),
   );
 });
+
+const CONFIRMATION = { trigger: "confirmation", isConfirmation: true, transition: 1 };
+const LOSS = { trigger: "n2 was lost", isConfirmation: false, transition: 1 };
+
+test("the thread abandons a confirmation for the DC's next request, but for no other", async () => {
+  const inputs: EngineInput[] = [];
+  const post = (input: EngineInput): void => void inputs.push(input);
+  client = createSchedulerClient({ log: silentLogger, post, timeoutMs: 100_000 });
+  client.ask(1, largeCib(1), 0, CONFIRMATION);
+  client.ask(2, largeCib(1), 0, LOSS);
+  client.ask(3, largeCib(1), 0, CONFIRMATION);
+  client.ask(4, largeCib(1), 0);
+  await expect
+    .poll(() => inputs.map(({ kind }) => kind))
+    .toEqual(["scheduleFailed", "scheduled", "scheduled", "scheduled"]);
+});
+
+test("a confirmation is stored only if it has an operation", async () => {
+  const [answered, stored] = [[], []];
+  client = createSchedulerClient({
+    log: silentLogger,
+    post: ({ kind }) => answered.push(kind),
+    keep: ({ head }) => stored.push(head.atMs),
+    timeoutMs: 100_000,
+  });
+  const requests = [
+    [largeCib(0), CONFIRMATION],
+    [largeCib(0), LOSS],
+    [largeCib(1), CONFIRMATION],
+  ];
+  for (const [at, [cib, about]] of requests.entries()) {
+    client.ask(at, cib, at, about);
+    await expect.poll(() => answered[at]).toBe("scheduled");
+  }
+  await expect.poll(() => stored.toSorted()).toEqual([1, 2]);
+});

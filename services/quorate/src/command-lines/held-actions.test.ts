@@ -175,3 +175,14 @@ test("confirm-stopped needs a node", async () => {
   expect((await run(line, { confirmStopped })).code).toBe(0);
   expect(sent).toMatchObject([{ resource: "db", node: "elm" }]);
 });
+
+test.each(["resource disable db", "cib delete --scope constraints --xml-text <rsc_location/>"])(
+  "the dry run of `%s` knows an unconfirmed copy",
+  async (line) => {
+    cluster.load("primitive db ocf:test:Service\nlocation away db -inf: ash");
+    const [node] = cluster.nodesOf("db");
+    cluster.leaveUnconfirmed("db", node!);
+    const { code, text } = await run(`${line} --dry-run`);
+    expect([code, text]).toEqual([0, expect.stringMatching(/db .*may still/)]);
+  },
+);

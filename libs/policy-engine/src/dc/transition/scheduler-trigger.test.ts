@@ -82,3 +82,34 @@ test("a change during a scheduler run invalidates its decision at once", () => {
   schedulerTrigger.onChange("maintenance", false, time);
   expect(schedulerTrigger.reason).toBe("maintenance");
 });
+
+test("a confirmation does not count towards the limit on configuration changes", () => {
+  const harness = new Harness();
+  harness.run(2_000, {
+    1_000: (schedulerTrigger) => schedulerTrigger.requestConfirmation(),
+    1_010: changeAt(1_010, "a change"),
+  });
+  expect(harness.asked.map((line) => Number.parseInt(line))).toEqual([0, 1_000, 1_010]);
+});
+
+test("the decision after a lost node replaces a confirmation that is in progress", () => {
+  let token = 0;
+  const trigger = new SchedulerTrigger({ session: "s", emit: () => {}, nextToken: () => ++token });
+  const time = { nowMs: 1_000, wallMs: 1_000 };
+  const ask = () => trigger.ask({ cib: emptyCib(), transition: 1 }, time);
+  ask();
+  trigger.onDecision(1, NOTHING_TO_DO);
+  trigger.requestConfirmation();
+  ask();
+  trigger.request("n2 was lost");
+  expect(trigger.isDue(time)).toBe(true);
+  ask();
+  trigger.request("n3 was lost");
+  expect(trigger.isDue(time)).toBe(false);
+  trigger.onFailure(2, "a newer request has replaced this one", time);
+  expect(trigger.hasFailed).toBe(false);
+  expect(trigger.onDecision(3, NOTHING_TO_DO)).toEqual({
+    trigger: "n2 was lost",
+    isConfirmation: false,
+  });
+});

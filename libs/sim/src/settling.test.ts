@@ -1,0 +1,138 @@
+/** Tests that the DC plans until nothing is left, and that predictions share its knowledge. */
+import { FEATURE_LEVEL, LOWEST_LEVEL } from "@quorate/core";
+import {
+  PlanSeries,
+  editableInput,
+  ownProblems,
+  planTransition,
+  predictEffect,
+  schedulerInput,
+  simulatedReplica,
+} from "@quorate/policy-engine";
+import { copyAt, createReplica, restoreReplica, stateOf } from "@quorate/replica";
+import { expect, onTestFinished, test } from "vitest";
+import { pairs, prefer, primitive, promotable } from "./directed/scripted-cib.ts";
+import { ScriptedSite } from "./directed/scripted-site.ts";
+import { replace } from "./faults/patch-methods.ts";
+import { codec } from "./world/codec.ts";
+
+function settledSite(options = {}) {
+  const site = new ScriptedSite({
+    resources: primitive("db") + primitive("web"),
+    constraints: prefer("db", "n1", 50) + prefer("web", "n1", 50),
+    ...options,
+  });
+  site.run(20_000);
+  return site;
+}
+
+const statesOn = (site, resource, node) =>
+  site.nodes.map(({ engine }) => copyAt(engine.replica, { resource, node }).state);
+
+/** The probes of db on n1 answer "not installed", while it runs there. */
+function withUnconfirmedCopy(site) {
+  site.exitCode = ({ resource, node, task, intervalMs }) =>
+    resource === "db" && node === "n1" && task === "monitor" && intervalMs === 0 ? 5 : null;
+  site.cleanup("db");
+  site.run(3_000);
+}
+
+test.each([LOWEST_LEVEL, FEATURE_LEVEL])(
+  "at level %i, a dry run on any node makes the DC's plan while a copy is unconfirmed",
+  (foundingLevel) => {
+    const site = settledSite({ world: { foundingLevel } });
+    withUnconfirmedCopy(site);
+    const standby = pairs("instance_attributes", "n1-standby", { standby: "on" });
+    const id = site.dc.engine.replica.cib.root.children[0].children
+      .find(({ name }) => name === "nodes")
+      .children.find(({ attributes }) => attributes.uname === "n1").attributes.id;
+    const xml = `<node id="${id}" uname="n1">${standby}</node>`;
+    const operation = { kind: "modify", section: "nodes", xml, parentId: null, allowCreate: true };
+    const effects = site.nodes.map(({ engine }) =>
+      predictEffect(editableInput(engine.replica), site.now, {
+        changes: [operation],
+        transient: [],
+      }),
+    );
+
+    const since = site.now;
+    site.modify("nodes", xml);
+    site.run(10_000);
+    const [target] = site.on("web");
+    expect(site.changes(since)).toEqual(["stop web@n1", `start web@${target}`]);
+    for (const { actions, warnings } of effects) {
+      expect(actions).toMatchObject([{ task: "Move", resource: "web", from: "n1", to: target }]);
+      expect(warnings.join()).toMatch(/db .*n1/);
+    }
+    for (const { engine } of site.nodes)
+      expect(planTransition(schedulerInput(engine.replica), site.now).refusals).toEqual(
+        site.dc.engine.refusals,
+      );
+  },
+);
+
+test("every node knows an unconfirmed copy, also from a snapshot, until a probe sees it", () => {
+  const site = settledSite();
+  withUnconfirmedCopy(site);
+  const { replica } = site.dc.engine;
+  const restored = createReplica([], replica.cib);
+  restoreReplica(restored, codec.decodeState(codec.encodeState(stateOf(replica))));
+  expect(copyAt(restored, { resource: "db", node: "n1" }).state).toBe("cannotProbe");
+  expect(statesOn(site, "db", "n1")).toEqual(Array(3).fill("cannotProbe"));
+  site.exitCode = () => null;
+  site.run(20_000);
+  expect(statesOn(site, "db", "n1")).toEqual(Array(3).fill("active"));
+});
+
+test("a failed probe on a spare is resolved by a stop there, and the service stays", () => {
+  const site = settledSite();
+  const seen = [];
+  site.exitCode = ({ resource, node, task }) => {
+    if (resource !== "db" || node !== "n2") return null;
+    seen.push(`${statesOn(site, "db", "n2")[0]}: ${task}`);
+    return task === "monitor" ? 1 : null;
+  };
+  const since = site.now;
+  site.cleanup("db");
+  site.run(10_000);
+  expect(seen).toEqual(["unverified: monitor", "failedProbe: stop"]);
+  expect([site.changes(since), statesOn(site, "db", "n2")[0]]).toEqual([["stop db@n2"], "absent"]);
+});
+
+test("a dry run of a cleanup leaves a primary alone, at the cluster's feature level", () => {
+  const world = { foundingLevel: LOWEST_LEVEL };
+  const site = settledSite({ resources: promotable("db"), constraints: "", world });
+  expect(site.on("db", "promoted")).toHaveLength(1);
+  const dryRun = simulatedReplica(editableInput(site.dc.engine.replica), site.now);
+  dryRun.apply((header) => ({ kind: "cleanup", ...header, resource: "db", node: null, by: "x" }));
+  dryRun.settle();
+  expect(dryRun.replica.featureLevel).toBe(LOWEST_LEVEL);
+  expect(dryRun.decisions.flatMap(({ actions }) => actions)).toEqual([]);
+  expect(dryRun.decisions[0].graph.actions.map(({ key }) => key)).toContain("db_monitor_0");
+});
+
+test("a series that does not end is announced, and a recovery does not wait for its pause", () => {
+  const site = settledSite();
+  let isLooping = true;
+  // Stands for a configuration whose plans never become empty
+  const undo = replace(
+    PlanSeries,
+    "onPlan",
+    (original) =>
+      function (graph, isConfirmation) {
+        const actions = [{ kind: "rsc", task: "loop", key: String(site.now), meta: {} }];
+        return original.call(this, isLooping ? { actions } : graph, isConfirmation);
+      },
+  );
+  onTestFinished(undo);
+  const isAnnounced = () =>
+    ownProblems(site.dc.engine.replica).some(({ kind }) => kind === "unsettled");
+  site.attribute("n2", "color", "blue");
+  site.run(140_000);
+  expect(isAnnounced()).toBe(true);
+
+  site.node("n1").agents.lose("db");
+  site.need("the restart", () => site.on("db").length === 1, 15_000);
+  isLooping = false;
+  site.need("the end of the condition", () => !isAnnounced(), 600_000, 1_000);
+});
