@@ -14,7 +14,6 @@ import { expect, onTestFinished, test } from "vitest";
 import { pairs, prefer, primitive, promotable } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 import { replace } from "./faults/patch-methods.ts";
-import { codec } from "./world/codec.ts";
 
 function settledSite(options = {}) {
   const site = new ScriptedSite({
@@ -76,7 +75,7 @@ test("every node knows an unconfirmed copy, also from a snapshot, until a probe 
   withUnconfirmedCopy(site);
   const { replica } = site.dc.engine;
   const restored = createReplica([], replica.cib);
-  restoreReplica(restored, codec.decodeState(codec.encodeState(stateOf(replica))));
+  restoreReplica(restored, JSON.parse(JSON.stringify(stateOf(replica))));
   expect(copyAt(restored, { resource: "db", node: "n1" }).state).toBe("cannotProbe");
   expect(statesOn(site, "db", "n1")).toEqual(Array(3).fill("cannotProbe"));
   site.exitCode = () => null;

@@ -176,7 +176,7 @@ test("confirm-stopped needs a node", async () => {
   expect(sent).toMatchObject([{ resource: "db", node: "elm" }]);
 });
 
-test.each(["resource disable db", "cib delete --scope constraints --xml-text <rsc_location/>"])(
+test.each(["resource disable db", "resource cleanup db"])(
   "the dry run of `%s` knows an unconfirmed copy",
   async (line) => {
     cluster.load("primitive db ocf:test:Service\nlocation away db -inf: ash");
