@@ -1073,6 +1073,14 @@ export const OF_NODE = {
     command: "quorate history",
     legacy: "none",
   },
+  "unsettled/cycle": {
+    summary:
+      "{names} would move back and forth for ever, and may move at any change of the cluster",
+    remedy: "Remove the constraint that contradicts the others. To see the moves, run: {command}",
+    command: "quorate history",
+    accept: "possible",
+    legacy: "none",
+  },
   notifier: {
     summary: "{node}: its notifier does not work, so it cannot send alerts",
     remedy: "Run `{command}` there",

@@ -227,8 +227,9 @@ export class Engine {
     return this.#parts.dc.isIdle;
   }
 
-  get isDcUnsettled(): boolean {
-    return this.#parts.dc.isUnsettled;
+  /** Says whether the DC's plans fail to settle. */
+  get dcSeries(): Dc["series"] {
+    return this.#parts.dc.series;
   }
 
   get workInProgress(): WorkInProgress {

@@ -28,6 +28,7 @@ import {
   unmonitoredFindings,
 } from "@quorate/health";
 import type { ClusterState } from "@quorate/scheduler";
+import { namesText } from "./explain/readiness-report.ts";
 import { otherMachineText, otherStoreText } from "./node-state/new-boot.ts";
 import { staleStoreText } from "./consensus/stale-store.ts";
 import type { Engine } from "./engine.ts";
@@ -89,7 +90,9 @@ export function* nodeFindings({ engine, node, machine, stalls }: NodeSnapshot): 
   if (engine.outdatedWhy !== "") yield finding("outdated-release", { cause: engine.outdatedWhy });
   if (engine.raftStatus.role === "leader") yield* lostFencingFindings(engine.replica);
   if (engine.isDcUndecided) yield finding("scheduler", { node });
-  if (engine.isDcUnsettled) yield finding("unsettled", { node });
+  const { isEndless, cycling } = engine.dcSeries;
+  if (cycling.length > 0) yield finding("unsettled/cycle", { node, names: namesText(cycling) });
+  else if (isEndless) yield finding("unsettled", { node });
   for (const peer of engine.peersWithStaleStore)
     yield finding("old-store", { node: peer, cause: staleStoreText(peer) });
   if (inOtherCluster.length > 0)

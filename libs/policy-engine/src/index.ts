@@ -156,7 +156,7 @@ export type {
 export { alarmPorts } from "./alarm-ports.ts";
 export type { MissingRecipient } from "./background/recipient-coverage.ts";
 export { failedPeerFencings } from "./fence-state/failed-peer-fencings.ts";
-export { editableInput, schedulerInput } from "./snapshot/scheduler-input.ts";
+export { editableInput, inputWithoutQuorum, schedulerInput } from "./snapshot/scheduler-input.ts";
 export { type PendingOperation, pendingOperations } from "./resource-state/pending-operations.ts";
 export { readinessWarnings } from "./preview/readiness-warnings.ts";
 export {
@@ -196,11 +196,9 @@ export type { NodeDrills } from "./rolling/drill-report.ts";
 export { quarantineObstacles } from "./fence-state/quarantined-plugs.ts";
 export { workingPeers } from "./node-state/working-peers.ts";
 export { dueProbes } from "./explain/due-probes.ts";
-export { type Plan, planTransition } from "./planning/plan-transition.ts";
-export { assumeCopies } from "./planning/rules/uncertain-copies.ts";
+export { type Plan, assumptionsOf, planTransition } from "./planning/plan-transition.ts";
 export { factsOf, withFacts } from "./snapshot/facts.ts";
-export { inputWithoutQuorum } from "./snapshot/scheduler-input.ts";
-export { hasNewOperations, settle } from "./planning/settle.ts";
+export { hasNewOperations } from "./planning/settle.ts";
 export { PlanSeries } from "./dc/transition/plan-series.ts";
 export { Grants } from "./dc/transition/grants.ts";
 export { explainWithHolds } from "./explain/explain-with-holds.ts";

@@ -78,6 +78,6 @@ export {
   withoutConstraint,
   withoutFailures,
 } from "./why/cib-edits.ts";
-export type { Amendment } from "./actions/amendments.ts";
+export type { Amendment } from "./model/amendment.ts";
 export { unplannedStops } from "./unplanned-stops.ts";
 export { FENCE_DUE, SYSTEM_SHUTDOWN } from "./read/nodes.ts";

@@ -8,13 +8,7 @@
 import type { Cib } from "@quorate/cib";
 import { child } from "@quorate/cib";
 import { type Steps, runAtOnce } from "@quorate/core";
-import {
-  type Amendment,
-  applyAmendments,
-  applyPreferences,
-  avoidPinned,
-  withAssumedStopped,
-} from "./actions/amendments.ts";
+import { applyAmendments, applyPreferences, avoidPinned } from "./actions/amendments.ts";
 import { replanAwaitedStarts } from "./actions/awaited-starts.ts";
 import { planActions } from "./actions/collective-actions.ts";
 import { clearOrphanFailCounts, planDefinitionChanges } from "./actions/definition-changes.ts";
@@ -25,6 +19,7 @@ import { assignAll } from "./assign/assign.ts";
 import { addInternalColocations, applyCriteria } from "./assign/initial-scores.ts";
 import { orderRemoteActions, disableGuestToContainerOrderings } from "./order/remote-orderings.ts";
 import { readConstraints } from "./constraints/read-constraints.ts";
+import type { Amendment } from "./model/amendment.ts";
 import type { AssumedAttribute, Cluster } from "./model/cluster.ts";
 import {
   type AbsentPrimary,
@@ -48,6 +43,7 @@ import { watchUtilization } from "./report/utilization.ts";
 import { collectWarnings } from "./report/warnings.ts";
 import { WorkingState } from "./report/working-state.ts";
 import type { ClusterState, Decision } from "./types.ts";
+import { withAssumedStopped } from "./unplanned-stops.ts";
 
 /** Returns the current cluster state without making a decision. */
 export function readState(
@@ -58,8 +54,12 @@ export function readState(
   return reportState(readCluster(cib, nowMs, { amendments }).cluster);
 }
 
-export function* readStateInSteps(cib: Cib, nowMs: number): Steps<ClusterState> {
-  return reportState((yield* readClusterInSteps(cib, nowMs)).cluster);
+export function* readStateInSteps(
+  cib: Cib,
+  nowMs: number,
+  amendments: readonly Amendment[] = [],
+): Steps<ClusterState> {
+  return reportState((yield* readClusterInSteps(cib, nowMs, { amendments })).cluster);
 }
 
 /**

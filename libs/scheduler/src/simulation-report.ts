@@ -4,6 +4,7 @@ import type { ClusterState, Decision } from "./types.ts";
 import type { Modification, OperationSpec } from "./inject-events.ts";
 import type { PretendedResult } from "./inject-operation.ts";
 import { publishedAssignment } from "./report/assignments.ts";
+import type { Amendment } from "./model/amendment.ts";
 import { readState, schedule } from "./schedule.ts";
 import { simulateGraph } from "./simulate.ts";
 
@@ -43,6 +44,7 @@ interface SimulateCibOptions {
    * resources that have actions ("acted").
    */
   readonly ranked?: "all" | "acted";
+  readonly amendments?: readonly Amendment[];
 }
 
 /**
@@ -53,12 +55,12 @@ interface SimulateCibOptions {
 export function simulateCib(
   cib: Cib,
   injected: { readonly cib: Cib; readonly modifications: SimulationReport["modifications"] },
-  { nowMs, failures = [], run = false, ranked = "all" }: SimulateCibOptions,
+  { nowMs, failures = [], run = false, ranked = "all", amendments = [] }: SimulateCibOptions,
 ): { readonly report: SimulationReport; readonly after: Cib } {
-  const { stuckWarnings: _, ...scheduled } = schedule(injected.cib, nowMs, ranked);
+  const { stuckWarnings: _, ...scheduled } = schedule(injected.cib, nowMs, ranked, { amendments });
   const decision = { ...scheduled, assignments: scheduled.assignments.map(publishedAssignment) };
   const common = {
-    before: injected.cib.root === cib.root ? decision.state : readState(cib, nowMs),
+    before: injected.cib.root === cib.root ? decision.state : readState(cib, nowMs, amendments),
     modifications: injected.modifications,
     decision,
   };
@@ -70,10 +72,13 @@ export function simulateCib(
       : {
           operation: specOf(failures, failure.action),
           rc: failure.rc,
-          modifications: failure.attributes.map((one) => ({ kind: "attribute" as const, ...one })),
+          modifications: failure.attributes.map((set) => ({ kind: "attribute" as const, ...set })),
         };
   return {
-    report: { ...common, execution: { executed, failure: failed, after: readState(after, nowMs) } },
+    report: {
+      ...common,
+      execution: { executed, failure: failed, after: readState(after, nowMs, amendments) },
+    },
     after,
   };
 }

@@ -10,8 +10,16 @@ import {
   simulatedReplica,
 } from "@quorate/policy-engine";
 import { copyAt, createReplica, restoreReplica, stateOf } from "@quorate/replica";
-import { expect, onTestFinished, test } from "vitest";
-import { pairs, prefer, primitive, promotable } from "./directed/scripted-cib.ts";
+import { describe, expect, onTestFinished, test } from "vitest";
+import {
+  beside,
+  clone,
+  metaOf,
+  pairs,
+  prefer,
+  primitive,
+  promotable,
+} from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 import { replace } from "./faults/patch-methods.ts";
 
@@ -118,9 +126,9 @@ test("a series that does not end is announced, and a recovery does not wait for 
     PlanSeries,
     "onPlan",
     (original) =>
-      function (graph, isConfirmation) {
-        const actions = [{ kind: "rsc", task: "loop", key: String(site.now), meta: {} }];
-        return original.call(this, isLooping ? { actions } : graph, isConfirmation);
+      function (graph, context) {
+        const actions = [{ kind: "rsc", task: `loop-${site.now}`, meta: {} }];
+        return original.call(this, isLooping ? { actions } : graph, context);
       },
   );
   onTestFinished(undo);
@@ -134,4 +142,63 @@ test("a series that does not end is announced, and a recovery does not wait for 
   site.need("the restart", () => site.on("db").length === 1, 15_000);
   isLooping = false;
   site.need("the end of the condition", () => !isAnnounced(), 600_000, 1_000);
+});
+
+describe("constraints without a stable placement", () => {
+  const cycles = (site) =>
+    ownProblems(site.dc.engine.replica).filter(({ kind }) => kind === "unsettled");
+
+  test.each([true, false])("a primary stops moving; its agent writes scores: %s", (writes) => {
+    const site = new ScriptedSite({
+      nodes: 2,
+      resources: promotable("db") + primitive("app"),
+      constraints: beside("app", "db-clone", "Unpromoted"),
+    });
+    const [write, written] = [site.attribute.bind(site), new Set()];
+    site.attribute = (node, name, value, via) => {
+      if (writes || !written.has(node)) write(node, name, writes ? value : node[1], via);
+      written.add(node);
+    };
+    site.run(30_000);
+    const since = site.now;
+    site.run(200_000);
+    expect([site.changes(since), site.on("db", "promoted").length]).toEqual([[], 1]);
+    expect(cycles(site)).toMatchObject([{ text: expect.stringContaining("back and forth") }]);
+  });
+
+  test("a change moves such a group only once, and a correction ends the warning", () => {
+    const sticky = metaOf("g", { "resource-stickiness": 5 });
+    const apart = (score) =>
+      `<rsc_colocation id="x" rsc="g" with-rsc="web-clone" score="${score}"/>`;
+    const site = new ScriptedSite({
+      nodes: 2,
+      resources: `<group id="g">${sticky}${primitive("app")}</group>${clone("web")}`,
+      constraints: apart(-50) + beside("g", "web-clone"),
+      defaults: { "resource-stickiness": 0 },
+    });
+    site.run(30_000);
+    const since = site.now;
+    site.attribute("n1", "color", "blue");
+    site.run(30_000);
+    expect([site.changes(since).length, cycles(site).length]).toEqual([2, 1]);
+    site.modify("constraints", apart(0));
+    site.need("the end of the warning", () => cycles(site).length === 0, 600_000, 1_000);
+  });
+});
+
+test("a stopped node with an outweighed copy is not fenced when it is switched off", () => {
+  const site = settledSite();
+  site.lead(site.node("n1"));
+  site.meta("db", { maintenance: true });
+  site.run(8_000);
+  site.exitCode = ({ node, resource }) => (node === "n3" && resource === "db" ? 1 : null);
+  site.meta("db", { maintenance: false });
+  site.run(8_000);
+  expect(statesOn(site, "db", "n3")[0]).toBe("blocked");
+  site.attribute("n3", "shutdown", "1");
+  site.run(18_000);
+  site.world.power.unplug("n3");
+  site.node("n3").powerOff();
+  site.run(60_000);
+  expect([site.dc.engine.replica.nodes.get("n3").condition, site.offs]).toEqual(["left", []]);
 });

@@ -3,7 +3,6 @@
  * finding once the work that it waits for has had its time, and only if the service is really down.
  * Until then it is listed as recovering.
  */
-import type { Cib } from "@quorate/cib";
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 import type { ClusterState, Decision } from "@quorate/scheduler";
@@ -68,8 +67,8 @@ export class ServiceWatch {
   #recovering: readonly Recorded[] = [];
 
   /** `inputOf` returns the scheduler's input. */
-  constructor(inputOf: (replica: Replica) => Cib) {
-    this.reading = new StateReading(inputOf);
+  constructor(...source: ConstructorParameters<typeof StateReading>) {
+    this.reading = new StateReading(...source);
   }
 
   /** The services whose alarm was delayed by work, at the last call of `findings`. */

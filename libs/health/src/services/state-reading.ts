@@ -2,19 +2,24 @@
 import type { Cib } from "@quorate/cib";
 import { type MonotonicMs, type Steps, type Time, runAtOnce } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
-import { type ClusterState, readStateInSteps } from "@quorate/scheduler";
+import { type Amendment, type ClusterState, readStateInSteps } from "@quorate/scheduler";
 
 /** In a large cluster, reading the state is too costly for every second of a transition. */
 const AGE_MS_MAX = 5_000;
 
+/** Returns the amendments with which the scheduler reads an input. */
+type Assumptions = (input: Cib) => readonly Amendment[];
+
 export class StateReading {
   readonly #inputOf: (replica: Replica) => Cib;
+  readonly #assumptionsOf: Assumptions;
   #read: { readonly cib: Cib; readonly state: ClusterState; readonly atMs: MonotonicMs } | null =
     null;
   #renewal: Steps<void> | null = null;
 
   /** `inputOf` returns the scheduler's input. */
-  constructor(inputOf: (replica: Replica) => Cib) {
+  constructor(inputOf: (replica: Replica) => Cib, assumptionsOf: Assumptions = () => []) {
+    this.#assumptionsOf = assumptionsOf;
     this.#inputOf = inputOf;
   }
 
@@ -56,7 +61,8 @@ export class StateReading {
 
   *#renew(replica: Replica, { nowMs, wallMs }: Time): Steps<void> {
     const { cib } = replica;
-    const state = yield* readStateInSteps(this.#inputOf(replica), wallMs);
+    const input = this.#inputOf(replica);
+    const state = yield* readStateInSteps(input, wallMs, this.#assumptionsOf(input));
     this.#read = { cib, state, atMs: nowMs };
   }
 }

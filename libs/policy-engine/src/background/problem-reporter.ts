@@ -37,6 +37,7 @@ import { isClusterStopped } from "../node-state/stopped-cluster.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
 import { lastingHolds, withHolds } from "../problems/reported-holds.ts";
+import { assumptionsOf } from "../planning/plan-transition.ts";
 import { schedulerInput } from "../snapshot/scheduler-input.ts";
 
 const OWN_TIMES = { beginMs: 2_000, endMs: 5_000 };
@@ -122,7 +123,7 @@ export class ProblemReporter {
   onDecision(outlook: ServiceOutlook): void {
     const nowMs = this.#context.timers.nowMs();
     this.#dc ??= {
-      services: new ServiceWatch(schedulerInput),
+      services: new ServiceWatch(schedulerInput, assumptionsOf),
       announced: mergeProblems([
         announcedProblems(this.#context.engine.replica),
         readProblems(this.#lastNote).filter(isInGrace),

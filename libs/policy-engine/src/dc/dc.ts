@@ -271,9 +271,8 @@ export class Dc {
     return leading !== null && this.#activity(leading) === "idle" && leading.dampening.isEmpty;
   }
 
-  /** True if this node is the DC, and each of its transitions leads to another one. */
-  get isUnsettled(): boolean {
-    return this.#transitions.isUnsettled;
+  get series(): TransitionController["series"] {
+    return this.#transitions.series;
   }
 
   get workInProgress(): WorkInProgress {

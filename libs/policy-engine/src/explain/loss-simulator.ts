@@ -10,7 +10,7 @@ import {
   placementsOf,
 } from "@quorate/scheduler";
 import { RACE_DELAY_MS } from "../fence-state/race-head-start.ts";
-import { planTransition } from "../planning/plan-transition.ts";
+import { assumptionsOf, planTransition } from "../planning/plan-transition.ts";
 import { assumingLost } from "../snapshot/scheduler-input.ts";
 import { cycleObstacles, downObstacles } from "./down-resources.ts";
 import { type FailoverBudget, failoverBudget, longestPathMs } from "./failover-budget.ts";
@@ -72,7 +72,8 @@ export class LossSimulator {
     const isExpected = (id: ResourceId): boolean => isOn(cib, id, "expect-failover");
     this.down = downObstacles({ cib, nowMs, decision, placements: before, isExpected });
     this.moveEvidence = new MoveEvidence(input);
-    const isScoped = (input.only ?? online).length >= SCOPED_LOSSES_MIN;
+    const isScoped =
+      (input.only ?? online).length >= SCOPED_LOSSES_MIN && assumptionsOf(cib).length === 0;
     this.#scopeOf = isScoped ? lossScopes(cib, nowMs, decision) : null;
   }
 
@@ -111,7 +112,7 @@ export class LossSimulator {
     const { cib, nowMs } = this.input;
     const scope = storage.length > 0 ? cib : (this.#scopeOf?.(nodes) ?? cib);
     const lost = nodes.reduce(
-      (one, node) => assumingLost(one, node, "it is assumed to be lost"),
+      (input, node) => assumingLost(input, node, "it is assumed to be lost"),
       scope,
     );
     const outcome = simulateAttempts(lost, nowMs, { ...loss, before, lacks, online });
@@ -120,12 +121,12 @@ export class LossSimulator {
       const primitives = storage.filter((id) => placement.primitives.has(id));
       return primitives.length === 0 ? [] : { resource, primitives };
     });
-    const outages = [...outcome.outages, ...unstopped].filter((one) =>
-      isOn(cib, one.resource, "expect-failover"),
+    const outages = [...outcome.outages, ...unstopped].filter((outage) =>
+      isOn(cib, outage.resource, "expect-failover"),
     );
-    const lacksStorage = (one: Outage): boolean =>
-      one.primitives.some((id) => storage.includes(id));
-    const unplaced = outages.filter((one) => !lacksStorage(one));
+    const lacksStorage = (outage: Outage): boolean =>
+      outage.primitives.some((id) => storage.includes(id));
+    const unplaced = outages.filter((outage) => !lacksStorage(outage));
     const isLoose = (resource: ResourceId): boolean =>
       parseScore(effectiveMeta(cib, resource, "resource-stickiness") ?? "0") === 0;
     const moved = outcome.moves.map(({ resource }) => resource);

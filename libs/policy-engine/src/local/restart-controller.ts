@@ -27,6 +27,7 @@ import { type ActionId, type Graph, Walk, type WalkEffect } from "@quorate/trans
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
 import type { EngineEffect } from "../io/engine-io.ts";
 import { withUsersStoppedFirst } from "../planning/graph/user-orderings.ts";
+import { withNodeOutOfReach } from "../snapshot/facts.ts";
 import { inputWithoutQuorum } from "../snapshot/scheduler-input.ts";
 import { OutageHistory } from "./outage-history.ts";
 import { withHeldDisk } from "./restart-disk.ts";
@@ -194,7 +195,7 @@ export class RestartController {
 
 /** The scheduler neither touches the resources of such a node, nor gives it any, nor fences it. */
 function inMaintenance(cib: Cib, node: NodeName): Cib {
-  return changeNodeState(cib, node, (state) => {
+  return changeNodeState(withNodeOutOfReach(cib, node), node, (state) => {
     const values = new Map(transientAttributes(state)).set("maintenance", "true");
     for (const name of [FENCE_REQUEST, "shutdown"]) values.delete(name);
     return setNodeStatus(withTransientAttributes(state, values), "member");

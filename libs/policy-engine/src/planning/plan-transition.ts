@@ -65,9 +65,14 @@ export function planTransition(
   return planOf(draft);
 }
 
+/** Whatever reads the state from the planner's input must give these to the scheduler. */
+export function assumptionsOf(cib: Cib): readonly Amendment[] {
+  return assumeCopies({ facts: factsOf(cib) });
+}
+
 /** Returns the state on which a plan for this input rests. */
 export function plannedState(cib: Cib, nowMs: number): ClusterState {
-  return readState(cib, nowMs, assumeCopies({ facts: factsOf(cib) }));
+  return readState(cib, nowMs, assumptionsOf(cib));
 }
 
 function firstDraft(snapshot: Snapshot, unrestricted: Decision): Draft {

@@ -23,26 +23,32 @@ export interface SettleOptions {
 
 /** The DC goes on beyond this, but a prediction ends. */
 const PLANS_MAX = 8;
+const INTERRUPTIONS: ReadonlySet<string> = new Set(["stop", "demote", "migrate_to"]);
 
 export function settle(input: Cib, nowMs: number, options: SettleOptions = {}): Series {
   const { ranked = "none", nextInput = (after) => after } = options;
   const plans: Plan[] = [];
+  const interrupted = new Set<string>();
   for (let cib = input; ;) {
     const last = planTransition(cib, nowMs, ranked);
-    const isNew = hasNewOperations(last.graph, plans.at(-1)?.graph ?? null);
-    if (!isNew || plans.length === PLANS_MAX) return { plans, last, cib };
+    const isNew = hasNewOperations(last.graph, plans.at(-1)?.graph.actions ?? []);
+    // Like the DC, a prediction does not follow a cycle
+    const interruptions = plans.length === 0 ? [] : interruptionsIn(last.graph).map(operationKey);
+    const isCycle = interruptions.some((key) => interrupted.has(key));
+    if (!isNew || isCycle || plans.length === PLANS_MAX) return { plans, last, cib };
+    for (const key of interruptions) interrupted.add(key);
     plans.push(last);
     cib = nextInput(simulatePlan(cib, last, nowMs));
   }
 }
 
-/** False if the graph is empty, or only repeats the one that has just been carried out. */
-export function hasNewOperations(graph: Graph, completed: Graph | null): boolean {
-  const done = completed === null ? [] : operationsOf(completed);
-  const unreported = new Set(done.filter(endsBeforeItsResult).map(keyOf));
+/** False if the graph is empty, or only repeats the actions of the previous transition. */
+export function hasNewOperations(graph: Graph, previous: readonly Action[]): boolean {
+  const done = previous.filter(isReal);
+  const unreported = new Set(done.filter(endsBeforeItsResult).map(operationKey));
   const keysOf = (actions: readonly Action[]): ReadonlySet<string> =>
-    new Set(actions.map(keyOf).filter((key) => !unreported.has(key)));
-  const [planned, before] = [keysOf(operationsOf(graph)), keysOf(done)];
+    new Set(actions.map(operationKey).filter((key) => !unreported.has(key)));
+  const [planned, before] = [keysOf(graph.actions.filter(isReal)), keysOf(done)];
   const isRepeated = planned.size === before.size && [...planned].every((key) => before.has(key));
   return planned.size > 0 && !isRepeated;
 }
@@ -52,10 +58,16 @@ function endsBeforeItsResult(action: Action): boolean {
   return action.task === "cancel" || hasDelayedFirstRun(action);
 }
 
-function operationsOf({ actions }: Graph): readonly Action[] {
-  return actions.filter(({ kind }) => kind !== "pseudo");
+/** Returns the operations that interrupt a service, or at least move it. */
+export function interruptionsIn({ actions }: Graph): readonly Action[] {
+  return actions.filter(({ kind, task }) => kind === "rsc" && INTERRUPTIONS.has(task));
 }
 
-function keyOf({ task, key, node }: Action): string {
-  return `${task} ${key} ${node}`;
+/** The instances of an anonymous clone share their keys, because their numbers may change. */
+export function operationKey({ task, resource, intervalMs, node }: Action): string {
+  return `${task} ${resource} ${intervalMs} ${node}`;
+}
+
+function isReal({ kind }: Action): boolean {
+  return kind !== "pseudo";
 }

@@ -27,9 +27,9 @@ import type { Plan } from "./plan-transition.ts";
 
 /** The actions that change a history, in the order in which they run on one copy. */
 const TASKS = [
-  ...["probe", "cancel", "demote", "migrate_to", "stop", "delete", "lrm_delete"],
-  ...["start", "migrate_from", "reload", "reload-agent", "promote", "recurring"],
-];
+  ["probe", "cancel", "demote", "migrate_to", "stop", "delete", "lrm_delete"],
+  ["start", "migrate_from", "reload", "reload-agent", "promote", "recurring"],
+].flat();
 
 export function simulatePlan(cib: Cib, plan: Plan, nowMs: WallMs): Cib {
   const { actions } = plan.graph;

@@ -19,13 +19,13 @@ import {
   updateDeletions,
   seedLedger,
 } from "@quorate/replica";
-import { type ClusterState, type SummaryAction, readState } from "@quorate/scheduler";
+import type { ClusterState, SummaryAction } from "@quorate/scheduler";
 import { orderedAction } from "../fence-state/manual-fencing.ts";
 import { withStoppedNodes } from "../node-state/stopped-nodes.ts";
 import { withDeleted } from "../snapshot/with-deleted.ts";
 import { withFormerOrders } from "../snapshot/with-former-orders.ts";
 import { formerOrderTexts } from "./former-order-texts.ts";
-import type { Plan } from "../planning/plan-transition.ts";
+import { type Plan, plannedState } from "../planning/plan-transition.ts";
 import { settle as settlePlans } from "../planning/settle.ts";
 import { factsOf, withFacts } from "../snapshot/facts.ts";
 import { visibleFacts } from "./visible-facts.ts";
@@ -72,7 +72,7 @@ export function simulatedReplica(
   nowMs: number,
   { stops = [], sparesUsers = false }: DeletionSteps = {},
 ): SimulatedReplica {
-  const startState = readState(start, nowMs);
+  const startState = plannedState(start, nowMs);
   const replica = replicaOf(start, startState, nowMs);
   /** The CIB before the changes that the next transition is for. */
   let settled = start;
@@ -92,7 +92,7 @@ export function simulatedReplica(
     notes.formerOrders = notes.formerOrders.map((order) => ({ ...order, isBinding: false }));
   };
   const runTransitions = (isStopOfDeleted: boolean): void => {
-    const state = settled === start ? startState : readState(settled, nowMs);
+    const state = settled === start ? startState : plannedState(settled, nowMs);
     const inputs: { readonly cib: Cib; readonly isDeleting: boolean }[] = [];
     const input = (): Cib => {
       const known = withStoppedNodes(replica.cib, replica);

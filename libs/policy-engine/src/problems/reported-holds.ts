@@ -39,14 +39,14 @@ const states = new WeakMap<Cib, ClusterState>();
 /** Returns one finding for each resource and node with a refused action. */
 export function plannedHolds({ refusals, state }: Plan): readonly Finding[] {
   const stops = new Map(
-    refusals.filter(({ rule }) => rule === "users").map((one) => [keyOf(one), one]),
+    refusals.filter(({ rule }) => rule === "users").map((stop) => [keyOf(stop), stop]),
   );
-  const findings = refusals.map((one) => {
+  const findings = refusals.map((refusal) => {
     // A user may itself be held, and the remedy concerns the last one of that chain
-    const chain = new Set(one.holders);
-    for (const user of one.rule === "users" ? chain : [])
+    const chain = new Set(refusal.holders);
+    for (const user of refusal.rule === "users" ? chain : [])
       for (const next of stops.get(keyOf(user))?.holders ?? []) chain.add(next);
-    return holdFinding({ ...one, holders: [...chain], cause: refusalText(one) }, state);
+    return holdFinding({ ...refusal, holders: [...chain], cause: refusalText(refusal) }, state);
   });
   return distinct(findings);
 }
@@ -54,7 +54,7 @@ export function plannedHolds({ refusals, state }: Plan): readonly Finding[] {
 /** Adds the holds that only the DC can find, and that it has recorded in the CIB. */
 export function knownHolds(cib: Cib, plan: Plan): readonly Finding[] {
   const recorded = announcedBy(cib, attribute(cib.root, "dc-uuid") ?? "").filter(
-    (one) => isHold(one) && one.isMasked !== true && stillApplies(one, plan.state),
+    (found) => isHold(found) && found.isMasked !== true && stillApplies(found, plan.state),
   );
   return distinct([...plannedHolds(plan), ...recorded]);
 }
@@ -74,17 +74,19 @@ export function lastingHolds(
   const isAwaited = ({ resource, node }: Refusal["holders"][number]): boolean =>
     silent.has(node) ||
     ["pending", "lost", "fencing"].includes(replica.nodes.get(node)?.condition ?? "") ||
-    unconfirmed.some((one) => one.resource === resource && one.node === node) ||
+    unconfirmed.some((refusal) => refusal.resource === resource && refusal.node === node) ||
     progress((id) => id === configuredId(resource)).state === "working";
-  const refusals = all.filter((one) => one.rule === "unconfirmed" || !one.holders.some(isAwaited));
+  const refusals = all.filter(
+    (refusal) => refusal.rule === "unconfirmed" || !refusal.holders.some(isAwaited),
+  );
   if (refusals.length === 0) return [];
   if (!states.has(replica.cib))
     states.set(replica.cib, plannedState(schedulerInput(replica), wallMs));
   const holds = plannedHolds({ refusals, state: states.get(replica.cib)! });
   // One user may hold a whole stack of resources, which needs only one warning
-  const isFirst = (one: Finding): boolean =>
-    holds.find(({ node, command }) => node === one.node && command === one.command) === one;
-  return holds.filter((one) => one.severity === "critical" || isFirst(one));
+  const isFirst = (hold: Finding): boolean =>
+    holds.find(({ node, command }) => node === hold.node && command === hold.command) === hold;
+  return holds.filter((hold) => hold.severity === "critical" || isFirst(hold));
 }
 
 /** Adds the holds to the services' findings. A critical one replaces the outage that it causes. */
@@ -99,7 +101,7 @@ export function withHolds(
   const held = new Set(critical.map(({ resource }) => topOf.get(configuredId(resource!))));
   const isCaused = ({ kind, resource }: Finding): boolean =>
     OUTAGES.has(kind) && held.has(resource!);
-  return [...holds, ...services.filter((one) => !isCaused(one))];
+  return [...holds, ...services.filter((service) => !isCaused(service))];
 }
 
 function keyOf({ resource, node }: Pick<Refusal, "resource" | "node">): string {
@@ -109,11 +111,13 @@ function keyOf({ resource, node }: Pick<Refusal, "resource" | "node">): string {
 /** A record outlasts its cause for some seconds. */
 function stillApplies(hold: Finding, { resources, failedOperations }: ClusterState): boolean {
   const copy = resources.find(
-    (one) => isNamed(one, hold.resource!) && one.runningOn.includes(hold.node!),
+    (other) => isNamed(other, hold.resource!) && other.runningOn.includes(hold.node!),
   );
   // The plan shows these, except for a deleted resource, whose orders a client's CIB lacks
   if (isHeldByUser(hold)) return copy?.orphan === true;
   if (hold.reason === "migration")
-    return failedOperations.some((one) => one.resource === copy?.id && one.node === hold.node);
+    return failedOperations.some(
+      (failure) => failure.resource === copy?.id && failure.node === hold.node,
+    );
   return hold.kind !== "resource-unconfirmed" || copy !== undefined;
 }

@@ -7,7 +7,7 @@
 import { type Cib, child, makeElement, memoized, withAttribute, withSection } from "@quorate/cib";
 import { FEATURE_LEVEL, type NodeName, type ResourceId, type WallMs } from "@quorate/core";
 import type { PossibleCopy, Role } from "@quorate/interlock";
-import type { Copy, CopyRule, Place } from "@quorate/replica";
+import { type Copy, type CopyRule, type Place, isUnconfirmed } from "@quorate/replica";
 
 export type { Place };
 
@@ -151,6 +151,16 @@ export function withNodesOff(cib: Cib, nodes: readonly NodeName[]): Cib {
     copies: copies.filter(({ node }) => !nodes.includes(node)),
     arrivals: arrivals.filter(({ source }) => !nodes.includes(source)),
   });
+}
+
+/** Returns the facts as they are while no operation can resolve a copy on this node. */
+export function withNodeOutOfReach(cib: Cib, node: NodeName): Cib {
+  const copies = factsOf(cib).copies.flatMap((copy) => {
+    if (copy.node !== node) return copy;
+    const { needs: _needs, ...unresolved } = copy;
+    return copy.assumed === "stopped" && !isUnconfirmed(copy) ? unresolved : [];
+  });
+  return withFacts(cib, { copies });
 }
 
 export function placeKey({ resource, node }: Place): string {

@@ -4,17 +4,11 @@
  */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import {
-  type Replica,
-  asLost,
-  changeNodeState,
-  isUnconfirmed,
-  lastKnownCib,
-} from "@quorate/replica";
+import { type Replica, asLost, changeNodeState, lastKnownCib } from "@quorate/replica";
 import { withoutFailedLeaving, withoutLeaveRequest } from "../node-state/leave-request.ts";
 import { withoutPrivateAttributes } from "../node-state/private-attributes.ts";
 import { listedCopies } from "./copy-facts.ts";
-import { NO_LEDGER_FACTS, factsOf, withFacts } from "./facts.ts";
+import { NO_LEDGER_FACTS, withFacts, withNodeOutOfReach } from "./facts.ts";
 import { type DcView, type LedgerState, ledgerFacts, roleFacts } from "./ledger-facts.ts";
 import { withStoppedNodes } from "../node-state/stopped-nodes.ts";
 import { withDeleted } from "./with-deleted.ts";
@@ -49,12 +43,6 @@ export function editableInput(replica: InputState, dc: DcView | null = null): Ci
 
 /** Returns the scheduler's input as it would be after the node's loss was committed. */
 export function assumingLost(input: Cib, node: NodeName, reason: string): Cib {
-  // Only the fencing resolves a copy there
-  const copies = factsOf(input).copies.flatMap((copy) => {
-    if (copy.node !== node) return copy;
-    const { needs: _needs, ...unresolved } = copy;
-    return copy.assumed === "stopped" && !isUnconfirmed(copy) ? unresolved : [];
-  });
   const lost = changeNodeState(input, node, (state) => withoutLeaveRequest(asLost(state, reason)));
-  return withFacts(lost, { copies });
+  return withNodeOutOfReach(lost, node);
 }

@@ -42,8 +42,9 @@ export function noteDefinition(replica: Replica, node: NodeName, result: Operati
     definitions.set(`${resource} ${host}`, { resource, node: host, bootId, agent, parameters });
   };
   if (task === "migrate_to")
-    for (const one of holdersOf(replica.ledger, resource))
-      if (isArrival(one) && one.resource === resource && one.source === node) note(one.node);
+    for (const holder of holdersOf(replica.ledger, resource))
+      if (isArrival(holder) && holder.resource === resource && holder.source === node)
+        note(holder.node);
   if (evidenceOf(result) === "stopped") definitions.delete(`${resource} ${node}`);
   else if (showsDefinition(result)) note(node);
 }
@@ -51,7 +52,7 @@ export function noteDefinition(replica: Replica, node: NodeName, result: Operati
 /** Call after a command that may have ended holders without a result. */
 export function pruneDefinitions(replica: Replica): void {
   const { definitions } = replica.notes;
-  for (const [key, one] of definitions) if (!isHeld(replica, one)) definitions.delete(key);
+  for (const [key, known] of definitions) if (!isHeld(replica, known)) definitions.delete(key);
 }
 
 function isHeld(
@@ -59,5 +60,5 @@ function isHeld(
   { resource, node, bootId }: HolderDefinition,
 ): boolean {
   const isSameBoot = nodes.get(node)?.bootId === bootId;
-  return isSameBoot && holdersOf(ledger, resource).some((one) => one.node === node);
+  return isSameBoot && holdersOf(ledger, resource).some((holder) => holder.node === node);
 }

@@ -1,9 +1,5 @@
-/**
- * Lets a caller overrule the state of single copies, and demand or forbid their actions. The planner
- * adds its knowledge in this way. Pacemaker has no such input, and without it nothing here applies.
- */
-import type { NodeName, ResourceId } from "@quorate/core";
-import { type Graph, withEdges } from "@quorate/transition";
+/** Applies the amendments that concern placement and actions. */
+import type { Amendment } from "../model/amendment.ts";
 import { type Cluster, markForFencing } from "../model/cluster.ts";
 import { findNode } from "../model/find-node.ts";
 import { displayId, topOf } from "../model/resource.ts";
@@ -11,34 +7,12 @@ import { DISCOVERY } from "../model/score-table.ts";
 import { INFINITY } from "../model/score.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { addNodeScore, ban } from "../read/resources.ts";
-import { unplannedStopsIn } from "../unplanned-stops.ts";
 import { requestAction } from "./find-or-create-action.ts";
-
-export interface Amendment {
-  /**
-   * After a `stop` or `demote`, the copy regains its role if it can. With `pin` it stays as it is.
-   * With `ban` it may not run on the node, and with `ban-promotion` no instance of its clone is
-   * promoted there. `prefer` outweighs stickiness and the usual scores, but not INFINITY.
-   *
-   * `assumeStopped` and `assumeActive` overrule the copy's history; its parameters are then unknown.
-   * A copy that is assumed to be stopped can still get a `stop`, which affects no other resource.
-   * A `recheck` is a `probe` that also precedes a restart for new parameters. `fence` has the
-   * copy's node fenced.
-   */
-  readonly kind:
-    | ("stop" | "demote" | "pin" | "ban" | "ban-promotion" | "prefer")
-    | ("assumeStopped" | "assumeActive" | "probe" | "recheck" | "fence");
-  /** The id that the copy's actions have. A ban or preference may name any configured resource. */
-  readonly resource: ResourceId;
-  readonly node: NodeName;
-  readonly reason: string;
-}
 
 /** The preferences of several members of a group must not add up to INFINITY. */
 const PREFERENCE = 50_000;
 
 const OF_PLACEMENT = ["stop", "demote", "pin", "ban", "ban-promotion"] as const;
-const CHANGES = ["stop", "demote", "start", "promote", "migrate_to", "migrate_from"];
 
 /** Call after the states of the nodes have been read. A node that is leaving is not fenced. */
 export function applyFencings(cluster: Cluster, amendments: readonly Amendment[]): void {
@@ -46,34 +20,6 @@ export function applyFencings(cluster: Cluster, amendments: readonly Amendment[]
     const node = kind === "fence" ? findNode(cluster, name) : null;
     if (node?.online === true && !node.shutdown) markForFencing(node, reason);
   }
-}
-
-/** Adds the stops of copies that are assumed to be stopped, before their resources' changes. */
-export function withAssumedStopped(
-  graph: Graph,
-  cluster: Cluster,
-  amendments: readonly Amendment[],
-): Graph {
-  const due = amendments.filter(
-    ({ kind, node, resource }) =>
-      kind === "stop" && cluster.amended.of(node, resource).assumed === "assumeStopped",
-  );
-  if (due.length === 0) return graph;
-  const stopOf = unplannedStopsIn(cluster);
-  const stops = due
-    .filter(({ node }) =>
-      cluster.nodes.some(({ name, online, unclean }) => name === node && online && !unclean),
-    )
-    .flatMap(({ resource, node }) => stopOf(resource, node)?.action ?? [])
-    .map((stop, at) => ({ ...stop, id: graph.actions.length + at }));
-  const changes = Map.groupBy(
-    graph.actions.filter(({ kind, task }) => kind === "rsc" && CHANGES.includes(task)),
-    ({ resource }) => resource,
-  );
-  const edges = stops.flatMap(({ id: first, resource }) =>
-    (changes.get(resource) ?? []).map(({ id: next }) => ({ first, next })),
-  );
-  return withEdges({ ...graph, actions: [...graph.actions, ...stops] }, edges).graph;
 }
 
 function isOfPlacement(

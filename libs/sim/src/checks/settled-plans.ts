@@ -35,7 +35,7 @@ export class SettledPlans {
 
   afterEngineStep(engine: Engine): void {
     const { replica } = engine;
-    if (engine.isDcUnsettled && !this.#hasLied)
+    if (engine.dcSeries.isEndless && !this.#hasLied)
       throw new Violation(`unsettled: the DC keeps planning ${textOf(this.#last!.operations)}`);
     if (this.#last === null || this.#checked === replica.cib || !engine.isDcIdle) return;
     this.#checked = replica.cib;

@@ -41,7 +41,7 @@ function rare(name: Mutation, scenario: () => void, want: RegExp): DirectedMutat
   const patch = (): Undo =>
     together(
       applyPatch(name),
-      replace(World, "mutated", () => (one) => one === name),
+      replace(World, "mutated", () => (mutation) => mutation === name),
     );
   return { name, fault: faultOf(name).fault, patch, scenario, want };
 }

@@ -1,6 +1,6 @@
 /** Asks the bare scheduler, without the planner's rules, where it would run a service. */
 import type { Cib } from "@quorate/cib";
-import { assumeCopies, factsOf, inputWithoutQuorum } from "@quorate/policy-engine";
+import { assumptionsOf, inputWithoutQuorum } from "@quorate/policy-engine";
 import { type Replica, configuredId } from "@quorate/replica";
 import { type Amendment, type Decision, schedule } from "@quorate/scheduler";
 import type { Service } from "./judge/wanted-services.ts";
@@ -25,7 +25,7 @@ function askScheduler(
   names: readonly string[],
   wallMs: number,
 ): readonly string[] {
-  const assumed = assumeCopies({ facts: factsOf(cib) });
+  const assumed = assumptionsOf(cib);
   const chosen = gainingNodes(service, schedule(cib, wallMs, "none", { amendments: assumed }));
   if (chosen.length === 0) return [];
   const kind = service.role === "started" ? "ban" : "ban-promotion";

@@ -21,6 +21,7 @@ import {
   evaluateReadiness,
   predictEffect,
   explainWithHolds,
+  assumptionsOf,
 } from "@quorate/policy-engine";
 import {
   type NodeAddress,
@@ -155,11 +156,12 @@ export const JOBS: Jobs = {
     const cib = withAssumedDigests(shown, nowMs);
     const injected = inject(changes.reduce(changedCib, cib), { ...NO_INJECTION, ...events }, nowMs);
     if (!injected.ok) throw new QuorateError("QUORATE_NOT_FOUND", injected.error);
+    const amendments = assumptionsOf(cib);
     const report = withJson
-      ? simulateCib(cib, injected.value, { nowMs, ranked: "acted" }).report
+      ? simulateCib(cib, injected.value, { nowMs, ranked: "acted", amendments }).report
       : null;
     const { fencing, actions, assignments, warnings } =
-      report?.decision ?? schedule(injected.value.cib, nowMs, "none");
+      report?.decision ?? schedule(injected.value.cib, nowMs, "none", { amendments });
     const json = report && JSON.stringify({ ...report, decision: withFindings(report.decision) });
     return { fencing, actions, assignments, warnings, json };
   },

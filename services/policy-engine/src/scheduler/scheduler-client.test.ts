@@ -194,5 +194,5 @@ test("a confirmation is stored only if it has an operation", async () => {
     client.ask(at, cib, at, about);
     await expect.poll(() => answered[at]).toBe("scheduled");
   }
-  await expect.poll(() => stored.toSorted()).toEqual([1, 2]);
+  await expect.poll(() => stored.toSorted((a, b) => a - b)).toEqual([1, 2]);
 });

@@ -85,7 +85,7 @@ parentPort?.on("message", (request: ScheduleRequest) => {
   );
   if (about === null || "problem" in decision) return;
   // Build the record after the reply, so that it does not delay the decision
-  if (!isConfirmation || hasNewOperations(decision.graph, null))
+  if (!isConfirmation || hasNewOperations(decision.graph, []))
     void recordDecision({ cib, wallMs, about, decision }).then((record) => reply({ record }));
 });
 

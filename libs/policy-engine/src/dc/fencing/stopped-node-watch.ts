@@ -7,7 +7,7 @@ import type { NodeName, Time } from "@quorate/core";
 import { type FenceReply, isFencingEnabled } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
-import { readState } from "@quorate/scheduler";
+import { plannedState } from "../../planning/plan-transition.ts";
 import type { DcEffect } from "../../io/effects.ts";
 import { schedulerInput } from "../../snapshot/scheduler-input.ts";
 import { leftRunning, stoppedNodeFencing } from "../../node-state/stopped-nodes.ts";
@@ -77,7 +77,7 @@ export class StoppedNodeWatch {
     const { replica } = this.#options;
     const holds = [...replica.nodes.keys()].some((node) => leftRunning(replica, node).length > 0);
     if (!holds || !isFencingEnabled(replica.cib.root)) return [];
-    const { nodes } = readState(schedulerInput(replica), wallMs);
+    const { nodes } = plannedState(schedulerInput(replica), wallMs);
     return nodes.filter(({ stranded }) => stranded !== undefined).map(({ name }) => name);
   }
 }

@@ -94,9 +94,10 @@ export class DcInterlock {
     return schedulerInput(this.#replica, { ...view, holders, disputed });
   }
 
-  onPlan(refusals: readonly Refusal[]): void {
+  /** A plan that only repeats the refused actions is not carried out, so their refusals stand. */
+  onPlan(refusals: readonly Refusal[], isRepeated: boolean): void {
     this.#foreseen = refusals;
-    this.#remaining = [];
+    if (!isRepeated) this.#remaining = [];
   }
 
   /** Returns the grants that the transition's first entry must have. */

@@ -286,7 +286,7 @@ export class Executors {
         ["start", "promote"].includes(operation.task) &&
         needsGrant(operation) &&
         (this.#hasFencingSurvivor ||
-          activeOn(replica, operation.resource).some((one) => isLost(replica, one))),
+          activeOn(replica, operation.resource).some((host) => isLost(replica, host))),
       knownSession: replica.nodes.get(node)?.session ?? null,
     });
   }

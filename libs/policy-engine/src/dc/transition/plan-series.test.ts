@@ -1,6 +1,9 @@
 import { expect, test } from "vitest";
 import { PlanSeries } from "./plan-series.ts";
 
+const CONFIRMING = { isConfirmation: true, isBusy: false };
+const REQUESTED = { isConfirmation: false, isBusy: false };
+
 /** Each word is a task. `delayed` stands for a monitor with a start-delay. */
 function graphOf(tasks: string) {
   const actions = tasks
@@ -9,12 +12,12 @@ function graphOf(tasks: string) {
     .map((task) => ({
       kind: task === "pseudo" ? "pseudo" : "rsc",
       task,
-      key: `app_${task}`,
+      resource: "app",
       node: "n1",
       intervalMs: task === "delayed" ? 10_000 : 0,
       meta: task === "delayed" ? { start_delay: "5000" } : {},
     }));
-  return { actions } as never;
+  return { actions };
 }
 
 test.each([
@@ -29,16 +32,16 @@ test.each([
   "after [$completed], the confirming plan [$next] is run: $isRun",
   ({ completed, next, isRun }) => {
     const series = new PlanSeries();
-    series.onComplete(graphOf(completed), 0);
+    series.onEnd(graphOf(completed).actions, 0);
     expect([series.takeDue(0), series.takeDue(0)]).toEqual([true, false]);
-    expect(series.onPlan(graphOf(next), true)).toBe(isRun);
+    expect(series.onPlan(graphOf(next), CONFIRMING)).toBe(isRun);
   },
 );
 
 test("a plan that has a cause of its own is run, even if it repeats the last one", () => {
   const series = new PlanSeries();
-  series.onComplete(graphOf("stop start"), 0);
-  expect(series.onPlan(graphOf("stop start"), false)).toBe(true);
+  series.onEnd(graphOf("stop start").actions, 0);
+  expect(series.onPlan(graphOf("stop start"), REQUESTED)).toBe(true);
   expect(series.takeDue(0)).toBe(false);
 });
 
@@ -47,14 +50,16 @@ test("an endless series goes on with growing pauses, until a plan is empty", () 
   const pausesMs = [];
   for (let round = 0, nowMs = 0; round < 18; round += 1) {
     const completedAtMs = nowMs;
-    series.onComplete(graphOf(`task${round}`), nowMs);
+    series.onEnd(graphOf(`task${round}`).actions, nowMs);
     while (!series.takeDue(nowMs)) nowMs += 500;
     pausesMs.push(nowMs - completedAtMs);
-    series.onPlan(graphOf(`task${round + 1}`), true);
+    series.onPlan(graphOf(`task${round + 1}`), CONFIRMING);
   }
   const seconds = [1, 2, 4, 8, 16, 32, 60, 60];
   expect(pausesMs).toEqual([...Array(10).fill(0), ...seconds.map((count) => count * 1_000)]);
   expect(series.isEndless).toBe(true);
-  series.onPlan(graphOf(""), false);
+  series.onPlan(graphOf(""), { ...REQUESTED, isBusy: true });
+  expect(series.isEndless).toBe(true);
+  series.onPlan(graphOf(""), REQUESTED);
   expect(series.isEndless).toBe(false);
 });

@@ -38,6 +38,7 @@ import { type Reconciled, decidesState } from "./adopt-running-operations.ts";
 import { applyGraphPasses } from "./graph-passes.ts";
 import { RestartPauses } from "../../resource-state/restart-pause.ts";
 import { StartDelays } from "./start-delays.ts";
+import { hasNewOperations } from "../../planning/settle.ts";
 import { topOf } from "../../resource-state/related-resources.ts";
 import { type RunEnd, TransitionRun } from "./transition-run.ts";
 import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
@@ -133,9 +134,8 @@ export class TransitionController {
     return this.#interlock.refusals;
   }
 
-  /** True if each transition has led to another one for too long. */
-  get isUnsettled(): boolean {
-    return this.#series.isEndless;
+  get series(): Pick<PlanSeries, "isEndless" | "cycling"> {
+    return this.#series;
   }
 
   /** True if no fencing is queued or in progress. */
@@ -253,8 +253,11 @@ export class TransitionController {
     this.#ended = [];
     this.#asked = false;
     if (this.#overlooksOwnFencing(decision.graph)) return;
+    const context = { isConfirmation, isBusy: this.#leftover.length + ended.length > 0 };
     const plan = applyGraphPasses(decision, {
       ...this.#interlock.passContext,
+      ...context,
+      series: this.#series,
       open: [...this.#leftover, ...ended],
       ended,
       pendingNotifications: this.#pendingNotifications,
@@ -265,8 +268,10 @@ export class TransitionController {
     const postponed = (decision.postponed ?? []).map((id) => topOf(replica, id));
     this.#held = new Set([...plan.held, ...postponed]);
     this.#settlement.onPlan(decision, plan);
-    this.#interlock.onPlan(plan.refusals);
-    if (!this.#series.onPlan(graph, isConfirmation)) {
+    const isNew = this.#series.onPlan(graph, context);
+    this.#interlock.onPlan(plan.refusals, !isNew && hasNewOperations(graph, []));
+    if (!isNew) {
+      this.#settlement.onUnfinished(graph.actions.filter(({ kind }) => kind !== "pseudo"));
       if (this.#held.size === 0) this.#lastFailure = null;
       return;
     }
@@ -341,11 +346,11 @@ export class TransitionController {
     if (corrected !== null) this.#decideAgain(`the history of ${corrected} was deleted`, time);
     if (this.#deletions.outdatesPlan(run?.end === null))
       ports.requestDecision("a deleted resource stopped");
-    if (run !== null && run.end !== null) this.#finish(run.graph, run.end, time);
+    if (run !== null && run.end !== null) this.#finish(run, run.end, time);
     if (this.#series.takeDue(time.nowMs)) ports.requestConfirmation();
   }
 
-  #finish(graph: Graph, end: RunEnd, time: Time): void {
+  #finish({ graph, unfinished }: TransitionRun, end: RunEnd, time: Time): void {
     const { outcome, detail, hasCycle = false } = end;
     const isRepeated = outcome === "failed" && detail === this.#lastFailure;
     this.#lastFailure = outcome === "failed" ? detail : null;
@@ -354,7 +359,8 @@ export class TransitionController {
     // The same input would give the same cycle, at once and without end
     if (outcome === "failed" && !(isRepeated && hasCycle))
       this.#options.ports.requestDecision(detail);
-    if (outcome === "complete") this.#series.onComplete(graph, time.nowMs);
+    if (outcome !== "failed")
+      this.#series.onEnd(outcome === "complete" ? graph.actions : unfinished, time.nowMs);
   }
 
   /**

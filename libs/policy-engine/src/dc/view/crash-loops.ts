@@ -86,7 +86,8 @@ export class CrashLoops {
     const { liveness } = this.#options;
     const node = this.#loneLoop(PROCESSES_MIN.forecast);
     if (this.#verdict?.node !== node) this.#verdict = null;
-    for (const one of liveness.inCrashLoop) if (!this.givesUp(one)) liveness.withdrawRequests(one);
+    for (const member of liveness.inCrashLoop)
+      if (!this.givesUp(member)) liveness.withdrawRequests(member);
     if (node === null || this.#asked !== null) return;
     const last = this.#verdict;
     const isRecent = last !== null && time.nowMs - last.atMs < FORECAST_EVERY_MS;

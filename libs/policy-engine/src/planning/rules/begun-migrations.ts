@@ -32,16 +32,20 @@ const INTERIM = { [INTERIM_META]: "decision" satisfies Interim };
 export function completeMigrations(graph: Graph, draft: Draft): Ruling {
   if (!draft.decision.state.haveQuorum) return {};
   const all = workingStateOf(draft.decision)
-    .allResources.flatMap((one) => unfinished(one, draft))
+    .allResources.flatMap((guest) => unfinished(guest, draft))
     .filter(({ users }) => users.length === 0);
-  const guests = all.filter((one) => isDisturbed(one, graph)).map(({ resource }) => resource);
+  const guests = all
+    .filter((migration) => isDisturbed(migration, graph))
+    .map(({ resource }) => resource);
   if (guests.length === 0) return {};
-  const actions = actionsAround(graph, guests, draft.resources).filter((one) => !isProbe(one));
+  const actions = actionsAround(graph, guests, draft.resources).filter(
+    (action) => !isProbe(action),
+  );
   const held = new Set([...guests, ...actions.map(({ resource }) => resource)]);
   const due = all.filter(({ resource }) => held.has(resource));
   const ends = due.flatMap(({ source, target }) => [source, target]);
   return {
-    steps: due.map((one) => nextStep(one, draft)),
+    steps: due.map((migration) => nextStep(migration, draft)),
     holds: [{ reason: "a migration is being completed", actions }, holdWhileBusy(graph, ends)],
   };
 }
@@ -58,8 +62,8 @@ export function pinsUntilFollowed(draft: Draft): readonly Restriction[] {
     );
   const reason = "its users have yet to follow its migration";
   return workingStateOf(decision)
-    .allResources.flatMap((one) => unfinished(one, draft))
-    .filter(({ users, source }) => users.some((one) => one.mayMigrate && leaves(one, source)))
+    .allResources.flatMap((guest) => unfinished(guest, draft))
+    .filter(({ users, source }) => users.some((user) => user.mayMigrate && leaves(user, source)))
     .map(({ resource, target }) => ({
       kind: "pin",
       resource,
@@ -101,7 +105,9 @@ export function awaitUnknownTargets({ actions }: Graph, { cib, decision }: Draft
     });
   const probes = actions
     .filter(isOperation)
-    .filter((one) => isProbe(one) && byId.get(one.resource)?.settings.allowMigrate === true);
+    .filter(
+      (action) => isProbe(action) && byId.get(action.resource)?.settings.allowMigrate === true,
+    );
   return { marks: probes.filter(isTarget).map(({ id }) => ({ action: id, meta: INTERIM })) };
 }
 
@@ -141,7 +147,7 @@ function usersOn(
   { configuration, decision }: Draft,
 ): readonly Resource[] {
   const former = (formerUses(configuration).get(guest.configId) ?? []).filter(
-    (one) => one.isBinding,
+    (use) => use.isBinding,
   );
   const users = [...usesOf(configuration, guest.configId), ...former].flatMap((use) => use.users);
   return workingStateOf(decision).allResources.filter(
@@ -154,11 +160,11 @@ function usersOn(
 function isDisturbed({ resource, source, target, task }: Unfinished, { actions }: Graph): boolean {
   const changes = actions
     .filter(isOperation)
-    .filter((one) => one.resource === resource && changesState(one.task))
-    .map((one) => `${one.task} ${one.node}`);
+    .filter((action) => action.resource === resource && changesState(action.task))
+    .map((action) => `${action.task} ${action.node}`);
   const [arrival, stop] = [`migrate_from ${target}`, `stop ${source}`];
   if (!changes.includes(task === "stop" ? stop : arrival)) return true;
-  return changes.some((one) => one !== arrival && one !== stop);
+  return changes.some((change) => change !== arrival && change !== stop);
 }
 
 function nextStep({ resource, source, target, task }: Unfinished, { decision }: Draft): Action {

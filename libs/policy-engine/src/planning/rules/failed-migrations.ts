@@ -29,7 +29,8 @@ export function avoidFailedTargets(draft: Draft): readonly Restriction[] {
     if (target !== undefined)
       return targets.includes(target) ? [{ kind: "ban", resource, node: target, reason: ban }] : [];
     const isBanned = draft.restrictions.some(({ reason }) => reason === ban);
-    if (!isBanned || !own.some((one) => one.task === "stop" && one.node === node)) return [];
+    if (!isBanned || !own.some((action) => action.task === "stop" && action.node === node))
+      return [];
     const instead = { resource, node, reason: detail, supersedes: ban };
     if (!mayStay(failure, draft)) return [{ kind: "stop", ...instead }];
     const refusal = {
@@ -49,7 +50,7 @@ export function followFailedMigrations(graph: Graph, draft: Draft): Ruling {
   const { failedDepartures } = draft.facts;
   const edges = failedDepartures.flatMap(({ resource, node }) => {
     const probes = operationsOf(graph, resource).filter(isProbe);
-    const first = probes.find((one) => one.node === node)?.id;
+    const first = probes.find((probe) => probe.node === node)?.id;
     if (first === undefined) return [];
     return probes.flatMap(({ id }) => (id === first ? [] : { first, next: id }));
   });
@@ -70,14 +71,17 @@ export function searchVanishedGuests({ actions }: Graph, { facts, decision }: Dr
     byId.get(resource)?.settings.allowMigrate === true;
   const labels = actions
     .filter(isOperation)
-    .filter((one) => (one.task === "start" || one.intervalMs > 0) && isGuest(one))
+    .filter((action) => (action.task === "start" || action.intervalMs > 0) && isGuest(action))
     .map(({ id }) => ({ action: id, meta: { [MIGRATABLE_META]: "true" } }));
   const ends = facts.copies
     .filter((copy) => copy.crashedAs && isGuest(copy))
     .flatMap(({ resource, node }) =>
       actions
-        .filter((one) => one.node === node)
-        .filter((one) => one.kind === "fence" || (one.task === "stop" && one.resource === resource))
+        .filter((action) => action.node === node)
+        .filter(
+          (action) =>
+            action.kind === "fence" || (action.task === "stop" && action.resource === resource),
+        )
         .map(({ id }) => ({ action: id, meta: { [INTERIM_META]: "probes" satisfies Interim } })),
     );
   return { marks: [...labels, ...ends] };
@@ -96,18 +100,18 @@ function mayStay({ resource, node }: FailedDeparture, draft: Draft): boolean {
   const guest = byId.get(resource)!;
   const source = guest.runningOn.find(({ name }) => name === node)!;
   const move = leasedMoves(draft.cib.root).find(
-    (one) => one.kind === "ban" && one.resource === resource && one.node === node,
+    (lease) => lease.kind === "ban" && lease.resource === resource && lease.node === node,
   );
   if ((!source.standby && move === undefined) || source.standbyOnFail || source.shutdown)
     return false;
   const isThere = ({ runningOn }: Resource): boolean => runningOn.includes(source);
   const isUsed = ({ configId }: Resource): boolean =>
     usesOf(draft.configuration, configId).some(({ users }) => users.includes(guest.configId));
-  if (allResources.some((one) => one.failed && isThere(one) && isUsed(one))) return false;
+  if (allResources.some((other) => other.failed && isThere(other) && isUsed(other))) return false;
   const owners = [guest, guest.parent ?? guest];
   const isBanned = owners
     .flatMap(({ terms }) => terms)
-    .filter((one) => one.node === source.index && BANNING.has(one.term.source))
+    .filter((score) => score.node === source.index && BANNING.has(score.term.source))
     .some(({ term }) => term.score <= -INFINITY_SCORE && term.id !== move?.id);
   // A partner that has left, or was stopped for the migration, cannot start on that node
   const partners = owners
@@ -117,9 +121,11 @@ function mayStay({ resource, node }: FailedDeparture, draft: Draft): boolean {
     )
     .map(leavesOf)
     .filter((leaves) => leaves.some(({ assigned }) => assigned !== null));
-  return !isBanned && partners.every((leaves) => leaves.some((one) => isThere(one) && !one.failed));
+  return (
+    !isBanned && partners.every((leaves) => leaves.some((leaf) => isThere(leaf) && !leaf.failed))
+  );
 }
 
 function operationsOf({ actions }: Graph, resource: string): readonly OperationAction[] {
-  return actions.filter(isOperation).filter((one) => one.resource === resource);
+  return actions.filter(isOperation).filter((action) => action.resource === resource);
 }

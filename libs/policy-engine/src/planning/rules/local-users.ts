@@ -17,9 +17,9 @@ export function pinsUnderUsers(draft: Draft): readonly Restriction[] {
   const { conflicts, upcoming } = draft.ordered;
   // Without `upcoming`, other users would stop for a step, and start again once it is refused
   const lasting = [
-    ...conflicts.filter((one) => !canStop(one, draft)),
-    ...upcoming.filter((one) => stays(one, draft)),
-  ].filter((one) => !isPassed(one, draft));
+    ...conflicts.filter((conflict) => !canStop(conflict, draft)),
+    ...upcoming.filter((conflict) => stays(conflict, draft)),
+  ].filter((conflict) => !isPassed(conflict, draft));
   const refused = new Set(draft.restrictions.flatMap(({ refusal }) => refusal ?? []).map(placeKey));
   const byStep = Map.groupBy(lasting, ({ step }) => step);
   const byCopy = new Map([...byStep].map((entry) => [placeKey(entry[0]), entry]));
@@ -34,17 +34,17 @@ export function pinsUnderUsers(draft: Draft): readonly Restriction[] {
 }
 
 export function stopsOfUsers(draft: Draft): readonly Restriction[] {
-  return draft.ordered.conflicts.filter((one) => canStop(one, draft)).map(stopOf);
+  return draft.ordered.conflicts.filter((conflict) => canStop(conflict, draft)).map(stopOf);
 }
 
 /** The user may make such a stop fail, and a fencing would end that user too. */
 export function markStopsBesideUsers({ actions }: Graph, draft: Draft): Ruling {
-  const passing = draft.ordered.conflicts.filter((one) => isPassed(one, draft));
+  const passing = draft.ordered.conflicts.filter((conflict) => isPassed(conflict, draft));
   const stops = actions.filter(isOperation).filter(({ task }) => task === "stop");
   const demoted = draft.facts.copies.filter((copy) => hasUserOfPromotion(copy, stops, draft));
   const copies = new Set([...passing.map(({ step }) => step), ...demoted].map(placeKey));
   const marks = stops
-    .filter((one) => copies.has(placeKey(one)))
+    .filter((stop) => copies.has(placeKey(stop)))
     .map(({ id }) => ({ action: id, meta: { [BLOCKS_META]: "beside-user" } }));
   return { marks };
 }
@@ -57,17 +57,17 @@ function hasUserOfPromotion(
 ): boolean {
   if (crashedAs !== "promoted") return false;
   const stopping = stops
-    .filter((one) => one.node === node)
-    .map((one) => configuredId(one.resource));
+    .filter((stop) => stop.node === node)
+    .map((stop) => configuredId(stop.resource));
   const uses = usesOf(configuration, configuredId(resource)).filter(
     (use) => use.role === "promoted" && use.alternatives.length === 0,
   );
   return decision.state.resources
     .filter(({ configId, runningOn }) => runningOn.includes(node) && !stopping.includes(configId))
-    .some((one) =>
+    .some((copy) =>
       uses.some(
         ({ users, userRole }) =>
-          users.includes(one.configId) && (userRole === "started" || one.role === "Promoted"),
+          users.includes(copy.configId) && (userRole === "started" || copy.role === "Promoted"),
       ),
     );
 }
@@ -79,7 +79,7 @@ function isPassed({ step, user }: Conflict, { facts, configuration, decision }: 
   if (step.task === "demote" && fencesOnFailure(step)) return false;
   const provider = configuredId(step.resource);
   const hasFailed = decision.state.resources.some(
-    (one) => one.failed && one.configId === provider && one.runningOn.includes(step.node),
+    (copy) => copy.failed && copy.configId === provider && copy.runningOn.includes(step.node),
   );
   return hasFailed && !isColocatedUser(configuration, provider, configuredId(user.resource));
 }
@@ -91,8 +91,8 @@ function stays({ user, isManaged }: Conflict, { isPinned }: Draft): boolean {
 /** False also if the scheduler has already been told to stop the user, and the conflict remains. */
 function canStop(conflict: Conflict, draft: Draft): boolean {
   const stop = stopOf(conflict);
-  const isDemanded = (one: Restriction): boolean =>
-    one.kind === stop.kind && placeKey(one) === placeKey(stop);
+  const isDemanded = (demand: Restriction): boolean =>
+    demand.kind === stop.kind && placeKey(demand) === placeKey(stop);
   return !stays(conflict, draft) && !draft.restrictions.some(isDemanded);
 }
 

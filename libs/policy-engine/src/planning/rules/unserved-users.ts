@@ -73,8 +73,8 @@ function idleCopies(draft: Draft, gains: readonly PossibleCopy[]): readonly Idle
   const refusals = restrictions.flatMap(({ refusal }) => refusal ?? []);
   const active = decision.state.resources.filter(({ runningOn }) => runningOn.length > 0);
   const willRun = (id: ResourceId, node: NodeName): boolean =>
-    active.some((one) => one.configId === id && one.runningOn.includes(node)) ||
-    gains.some((one) => configuredId(one.resource) === id && one.node === node);
+    active.some((copy) => copy.configId === id && copy.runningOn.includes(node)) ||
+    gains.some((gain) => configuredId(gain.resource) === id && gain.node === node);
   return active.flatMap((copy): readonly IdleCopy[] => {
     const { configId, failed, managed, runningOn } = copy;
     if (failed && !managed) return [{ copy, isPinned: false, state: "has failed" }];
@@ -95,11 +95,11 @@ function idleCopies(draft: Draft, gains: readonly PossibleCopy[]): readonly Idle
 function isSatisfied(use: Use, provider: IdleCopy, user: ResourceId, at: Situation): boolean {
   const { configId } = provider.copy;
   const serves = (copy: ResourceState): boolean =>
-    !copy.failed && !at.idle.some((one) => one.copy === copy);
+    !copy.failed && !at.idle.some((idle) => idle.copy === copy);
   const isServed =
     use.alternatives.length > 0 ||
     copiesIn(configId, use.role, at).some(serves) ||
-    at.gains.some((one) => configuredId(one.resource) === configId && one.role === use.role);
+    at.gains.some((gain) => configuredId(gain.resource) === configId && gain.role === use.role);
   if (isServed || provider.isPinned) return isServed;
   const failures = at.decision.state.failedOperations.filter(
     ({ resource }) => configuredId(resource) === configId,
@@ -124,10 +124,10 @@ function nodesWithoutRole(gain: PossibleCopy, at: Situation): readonly NodeName[
 
 function copiesIn(id: ResourceId, role: Role, { decision }: Draft): readonly ResourceState[] {
   return decision.state.resources.filter(
-    (one) =>
-      one.configId === id &&
-      one.runningOn.length > 0 &&
-      (role === "started" || one.role === "Promoted"),
+    (copy) =>
+      copy.configId === id &&
+      copy.runningOn.length > 0 &&
+      (role === "started" || copy.role === "Promoted"),
   );
 }
 
@@ -167,8 +167,11 @@ function tieBetween(provider: ResourceId, user: ResourceId, configuration: XmlEl
 
 const dependenciesByUser = memoized((configuration) =>
   Map.groupBy(
-    dependenciesOf(ordersOf(configuration)).flatMap((one) =>
-      primitivesNamed(configuration, one.users.names).map(({ id }) => ({ ...one, user: id })),
+    dependenciesOf(ordersOf(configuration)).flatMap((dependency) =>
+      primitivesNamed(configuration, dependency.users.names).map(({ id }) => ({
+        ...dependency,
+        user: id,
+      })),
     ),
     ({ user }) => user,
   ),

@@ -1,8 +1,7 @@
 /** Applies the amendments that overrule an operation history, or make its probe due. */
 import { type XmlElement, makeElement } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import type { Amendment } from "../../actions/amendments.ts";
-import type { Cluster } from "../../model/cluster.ts";
+import type { Amendment } from "../../model/amendment.ts";
 import type { Resource } from "../../model/working-types.ts";
 import { type HistoryEntry, RC, STATUS } from "./history-entry.ts";
 import type { NodeRecord, RecordedHistory } from "./recorded-history.ts";
@@ -32,7 +31,11 @@ export class AmendedHistories {
   }
 
   /** A start in progress is newer than any amendment, and overrules it. */
-  recordOf({ byId }: Cluster, node: NodeName, recorded: NodeRecord): NodeRecord {
+  recordOf(
+    byId: ReadonlyMap<ResourceId, Resource>,
+    node: NodeName,
+    recorded: NodeRecord,
+  ): NodeRecord {
     const amended = this.#byNode.get(node);
     if (amended === undefined) return recorded;
     const histories = [...recorded.histories];

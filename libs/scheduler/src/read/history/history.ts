@@ -124,7 +124,7 @@ function readNodeHistory(
     updateRemoteState(node);
     readRemoteEntry(cluster, node, entry);
   }
-  const record = cluster.amended.recordOf(cluster, node.name, recordOf(entry)),
+  const record = cluster.amended.recordOf(cluster.byId, node.name, recordOf(entry)),
     recorded = record.histories;
   const absences = resourceList === null ? null : absencesIn(cluster, record, resourceList);
   const orphans: number[] = [];

@@ -1,9 +1,10 @@
 /** Reads the CIB into the current cluster state. This is the first phase of every decision. */
 import type { Cib, XmlElement } from "@quorate/cib";
 import { type Steps, runAtOnce } from "@quorate/core";
-import { type Amendment, applyFencings } from "../../actions/amendments.ts";
+import { applyFencings } from "../../actions/amendments.ts";
 import { fenceAction } from "../../actions/fence-action.ts";
 import { ActionTable } from "../../model/action-table.ts";
+import type { Amendment } from "../../model/amendment.ts";
 import type { Cluster } from "../../model/cluster.ts";
 import { plainContext } from "../../model/cluster.ts";
 import { isRemote } from "../../model/node.ts";

@@ -1,0 +1,25 @@
+/**
+ * Lets a caller overrule the state of single copies, and demand or forbid their actions. The planner
+ * adds its knowledge in this way. Pacemaker has no such input, and without it nothing changes.
+ */
+import type { NodeName, ResourceId } from "@quorate/core";
+
+export interface Amendment {
+  /**
+   * After a `stop` or `demote`, the copy regains its role if it can. With `pin` it stays as it is.
+   * With `ban` it may not run on the node, and with `ban-promotion` no instance of its clone is
+   * promoted there. `prefer` outweighs stickiness and the usual scores, but not INFINITY.
+   *
+   * `assumeStopped` and `assumeActive` overrule the copy's history; its parameters are then unknown.
+   * A copy that is assumed to be stopped can still get a `stop`, which affects no other resource.
+   * A `recheck` is a `probe` that also precedes a restart for new parameters. `fence` has the
+   * copy's node fenced.
+   */
+  readonly kind:
+    | ("stop" | "demote" | "pin" | "ban" | "ban-promotion" | "prefer")
+    | ("assumeStopped" | "assumeActive" | "probe" | "recheck" | "fence");
+  /** The id that the copy's actions have. A ban or preference may name any configured resource. */
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  readonly reason: string;
+}
