@@ -15,6 +15,7 @@ import {
   beside,
   clone,
   metaOf,
+  order,
   pairs,
   prefer,
   primitive,
@@ -148,6 +149,20 @@ describe("constraints without a stable placement", () => {
   const cycles = (site) =>
     ownProblems(site.dc.engine.replica).filter(({ kind }) => kind === "unsettled");
 
+  const apart = (score) => `<rsc_colocation id="x" rsc="g" with-rsc="web-clone" score="${score}"/>`;
+
+  function cyclingGroup(resources = "", constraints = "") {
+    const sticky = metaOf("g", { "resource-stickiness": 5 });
+    const site = new ScriptedSite({
+      nodes: 2,
+      resources: `<group id="g">${sticky}${primitive("app")}</group>${clone("web")}${resources}`,
+      constraints: apart(-50) + beside("g", "web-clone") + constraints,
+      defaults: { "resource-stickiness": 0 },
+    });
+    site.run(30_000);
+    return site;
+  }
+
   test.each([true, false])("a primary stops moving; its agent writes scores: %s", (writes) => {
     const site = new ScriptedSite({
       nodes: 2,
@@ -162,21 +177,29 @@ describe("constraints without a stable placement", () => {
     site.run(30_000);
     const since = site.now;
     site.run(200_000);
+    const monitors = site.calls.filter(({ atMs, intervalMs }) => atMs > since && intervalMs > 0);
+    expect(new Set(monitors.map(({ resource, node }) => resource + node)).size).toBe(3);
     expect([site.changes(since), site.on("db", "promoted").length]).toEqual([[], 1]);
     expect(cycles(site)).toMatchObject([{ text: expect.stringContaining("back and forth") }]);
   });
 
+  test("a tied resource still starts after the correction of its parameter", () => {
+    const site = cyclingGroup(primitive("db"), order("web-clone", "db"));
+    site.exitCode = ({ task, parameters }) =>
+      task === "start" && parameters.size === "bad" ? 6 : null;
+    for (const [size, copies] of [
+      ["bad", 0],
+      ["large", 1],
+    ]) {
+      const set = pairs("instance_attributes", "db-size", { size });
+      site.modify("resources", `<primitive id="db">${set}</primitive>`);
+      site.run(20_000);
+      expect(site.on("db")).toHaveLength(copies);
+    }
+  });
+
   test("a change moves such a group only once, and a correction ends the warning", () => {
-    const sticky = metaOf("g", { "resource-stickiness": 5 });
-    const apart = (score) =>
-      `<rsc_colocation id="x" rsc="g" with-rsc="web-clone" score="${score}"/>`;
-    const site = new ScriptedSite({
-      nodes: 2,
-      resources: `<group id="g">${sticky}${primitive("app")}</group>${clone("web")}`,
-      constraints: apart(-50) + beside("g", "web-clone"),
-      defaults: { "resource-stickiness": 0 },
-    });
-    site.run(30_000);
+    const site = cyclingGroup();
     const since = site.now;
     site.attribute("n1", "color", "blue");
     site.run(30_000);

@@ -44,6 +44,7 @@ import { Readmission } from "./view/readmission.ts";
 import { judgeRestore } from "./view/restored-cluster.ts";
 import { isOtherMachine } from "../node-state/new-boot.ts";
 import { SchedulerTrigger } from "./transition/scheduler-trigger.ts";
+import { withFacts } from "../snapshot/facts.ts";
 import { isClusterStopped } from "../node-state/stopped-cluster.ts";
 import { isProblemNote } from "../problems/store-problems-in-attributes.ts";
 import { isPrivateNote } from "../node-state/private-attributes.ts";
@@ -553,7 +554,8 @@ export class Dc {
     if (clusterStop.isGathering(report, this.#stores, time.nowMs)) return;
     const transition = this.#transitions.nextTransition;
     const known = this.#transitions.schedulerInput(time, suspectMembers.unresponsive.view);
-    const input = leading.dampening.asBefore(known);
+    const interrupted = schedulerTrigger.isOnlyConfirming ? this.series.interrupted : [];
+    const input = leading.dampening.asBefore(withFacts(known, { interrupted }));
     const cib = leading.failureDates.corrected(input, this.#replica.nodes.keys(), time);
     schedulerTrigger.ask({ cib, transition }, time);
   }

@@ -16,6 +16,7 @@ export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions"
   readonly held?: readonly ResourceId[];
   readonly postponed?: readonly ResourceId[];
   readonly heldProbes?: readonly OperationAction[];
+  readonly cycling?: readonly ResourceId[];
   /** Has at least the unmanaged resources. */
   readonly state?: { readonly resources: readonly Pick<ResourceState, "configId" | "managed">[] };
 };

@@ -24,6 +24,7 @@ import { holdBack } from "./graph/hold-back.ts";
 import { orderUsersFirst } from "./graph/user-orderings.ts";
 import { heldProbes, postponedResources, withHeldBlocked } from "./held-summary.ts";
 import { FACT_RULES, GRAPH_RULES, PLACEMENT_RULES } from "./rules/all-rules.ts";
+import { CYCLING } from "./rules/placement-cycles.ts";
 import type { Draft, Restriction, Ruling, Snapshot } from "./rules/rule.ts";
 import { assumeCopies } from "./rules/uncertain-copies.ts";
 
@@ -36,6 +37,8 @@ export interface Plan extends Decision {
   readonly postponed: readonly ResourceId[];
   /** The probes that a hold has removed. Their resources may run on those nodes. */
   readonly heldProbes: readonly OperationAction[];
+  /** The resources that are pinned because their placement does not settle. */
+  readonly cycling: readonly ResourceId[];
 }
 
 /** `cib` may have facts: see snapshot/scheduler-input.ts. The options are those of `schedule`. */
@@ -131,6 +134,7 @@ function planOf(draft: Draft): Plan {
   };
   const holds = [...rulings.flatMap((ruling) => ruling.holds ?? []), steps];
   const { graph, held } = holdBack(full, holds, { resources, followers: "overtake" });
+  const cycling = restrictions.filter(({ reason }) => reason === CYCLING);
   return {
     ...decision,
     graph,
@@ -142,6 +146,7 @@ function planOf(draft: Draft): Plan {
     held: [...held],
     postponed: postponedResources(full, graph),
     heldProbes: heldProbes(full, graph),
+    cycling: [...new Set(cycling.map(({ resource }) => resource))].sort(),
   };
 }
 

@@ -2,7 +2,9 @@
 import type { Cib } from "@quorate/cib";
 import { hasDelayedFirstRun } from "@quorate/executor";
 import type { Action, Graph } from "@quorate/transition";
+import { type Interruption, withFacts } from "../snapshot/facts.ts";
 import { type Plan, planTransition } from "./plan-transition.ts";
+import { interruptionsIn } from "./rules/placement-cycles.ts";
 import { simulatePlan } from "./simulate-plan.ts";
 
 export interface Series {
@@ -23,20 +25,16 @@ export interface SettleOptions {
 
 /** The DC goes on beyond this, but a prediction ends. */
 const PLANS_MAX = 8;
-const INTERRUPTIONS: ReadonlySet<string> = new Set(["stop", "demote", "migrate_to"]);
 
 export function settle(input: Cib, nowMs: number, options: SettleOptions = {}): Series {
   const { ranked = "none", nextInput = (after) => after } = options;
   const plans: Plan[] = [];
-  const interrupted = new Set<string>();
+  const interrupted: Interruption[] = [];
   for (let cib = input; ;) {
-    const last = planTransition(cib, nowMs, ranked);
+    const last = planTransition(withFacts(cib, { interrupted }), nowMs, ranked);
     const isNew = hasNewOperations(last.graph, plans.at(-1)?.graph.actions ?? []);
-    // Like the DC, a prediction does not follow a cycle
-    const interruptions = plans.length === 0 ? [] : interruptionsIn(last.graph).map(operationKey);
-    const isCycle = interruptions.some((key) => interrupted.has(key));
-    if (!isNew || isCycle || plans.length === PLANS_MAX) return { plans, last, cib };
-    for (const key of interruptions) interrupted.add(key);
+    if (!isNew || plans.length === PLANS_MAX) return { plans, last, cib };
+    if (plans.length > 0) interrupted.push(...interruptionsIn(last.graph.actions));
     plans.push(last);
     cib = nextInput(simulatePlan(cib, last, nowMs));
   }
@@ -58,13 +56,8 @@ function endsBeforeItsResult(action: Action): boolean {
   return action.task === "cancel" || hasDelayedFirstRun(action);
 }
 
-/** Returns the operations that interrupt a service, or at least move it. */
-export function interruptionsIn({ actions }: Graph): readonly Action[] {
-  return actions.filter(({ kind, task }) => kind === "rsc" && INTERRUPTIONS.has(task));
-}
-
 /** The instances of an anonymous clone share their keys, because their numbers may change. */
-export function operationKey({ task, resource, intervalMs, node }: Action): string {
+function operationKey({ task, resource, intervalMs, node }: Action): string {
   return `${task} ${resource} ${intervalMs} ${node}`;
 }
 

@@ -1,6 +1,6 @@
 /** Computes the actions that a change would cause, without those that are already planned. Pure. */
 import { type Cib, type CibOperation, type MoveInForce, movesInForce } from "@quorate/cib";
-import { type Decision, readState } from "@quorate/scheduler";
+import { readState } from "@quorate/scheduler";
 import { readinessWarnings } from "./readiness-warnings.ts";
 import {
   type DeletionSteps,
@@ -8,7 +8,8 @@ import {
   simulatedReplica,
 } from "./simulated-replica.ts";
 import { type FencingStep, type Step, stepsOf } from "./transition-steps.ts";
-import { type Plan, planTransition } from "../planning/plan-transition.ts";
+import type { Plan } from "../planning/plan-transition.ts";
+import { settle } from "../planning/settle.ts";
 
 export interface ChangeEffect {
   readonly fencing: readonly FencingStep[];
@@ -42,24 +43,25 @@ export function predictEffect(cib: Cib, nowMs: number, change: PlannedChange): C
 export function effectOf(before: Cib, simulated: SimulatedReplica, nowMs: number): ChangeEffect {
   simulated.settle();
   const { decisions, replica } = simulated;
+  const { plans, last } = settle(before, nowMs, { ranked: "acted" });
   const known = new Set(movesInForce(before.root).map((move) => JSON.stringify(move)));
   return {
-    ...difference(planTransition(before, nowMs, "acted"), decisions),
+    ...difference(plans.length > 0 ? plans : [last], decisions),
     moves: movesInForce(replica.cib.root).filter((move) => !known.has(JSON.stringify(move))),
     warnings: [...simulated.holdWarnings(), ...readinessWarnings(before, replica.cib, nowMs)],
   };
 }
 
-/** `baseline` is the decision that the scheduler would make without the change. */
+/** `baseline` has the decisions that the cluster would make without the change. */
 function difference(
-  baseline: Decision,
+  baseline: readonly Plan[],
   decisions: readonly Plan[],
 ): Pick<ChangeEffect, "fencing" | "actions" | "dropped"> {
   const keyOf = ({ cause: _cause, ...step }: Step): string => JSON.stringify(step);
-  const planned = stepsOf(baseline);
+  const planned = baseline.flatMap(stepsOf);
   const steps = decisions.flatMap(stepsOf);
   const [old, now] = [new Set(planned.map(keyOf)), new Set(steps.map(keyOf))];
-  const fenced = new Set(baseline.fencing.map(({ node }) => node));
+  const fenced = new Set(baseline.flatMap(({ fencing }) => fencing).map(({ node }) => node));
   return {
     fencing: decisions
       .flatMap(({ fencing }) => fencing)

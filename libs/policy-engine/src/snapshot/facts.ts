@@ -19,6 +19,11 @@ export interface ListedCopy extends Copy {
   readonly needs?: NonNullable<CopyRule["resolvedBy"]>;
 }
 
+/** A stop, demotion or migration. */
+export interface Interruption extends Place {
+  readonly task: string;
+}
+
 /** A node that the DC cannot command. */
 export interface UnreachableNode {
   readonly node: NodeName;
@@ -95,6 +100,8 @@ export interface Facts extends LedgerFacts {
   /** A dry run applies its commands at this level. */
   readonly featureLevel: number;
   readonly copies: readonly ListedCopy[];
+  /** For a confirming plan: the interruptions of the earlier ones. */
+  readonly interrupted: readonly Interruption[];
   readonly lostRoles: readonly LostRole[];
   /** The node on which each primitive was last promoted. */
   readonly lastPrimaries: readonly Place[];
@@ -116,6 +123,7 @@ const NO_FACTS: Facts = {
   ...NO_LEDGER_FACTS,
   featureLevel: FEATURE_LEVEL,
   copies: [],
+  interrupted: [],
   lostRoles: [],
   lastPrimaries: [],
   failingStarts: [],

@@ -1,7 +1,7 @@
 /**
  * Checks that an idle DC has nothing left to do: a fresh plan has only operations that the DC's last
  * plan had too, and that it has therefore held, or refused to repeat. The fresh plan has the input
- * that every node can build, apart from the members that do not answer the DC. So this also
+ * that every node can build, apart from silent members and the series of plans. So this also
  * compares the DC's decisions with predictions.
  */
 import type { Cib } from "@quorate/cib";
@@ -39,8 +39,8 @@ export class SettledPlans {
       throw new Violation(`unsettled: the DC keeps planning ${textOf(this.#last!.operations)}`);
     if (this.#last === null || this.#checked === replica.cib || !engine.isDcIdle) return;
     this.#checked = replica.cib;
-    const { unresponsive } = factsOf(this.#last.cib);
-    const input = withFacts(schedulerInput(replica), { unresponsive });
+    const { unresponsive, interrupted } = factsOf(this.#last.cib);
+    const input = withFacts(schedulerInput(replica), { unresponsive, interrupted });
     // At a later time, a rule may be due that the DC's next tick will notice
     const { graph } = planTransition(input, this.#last.wallMs, "none");
     const forgotten = operationsOf(graph).difference(this.#last.operations);

@@ -50,7 +50,7 @@ export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
   "transition-unconfirmed": {
     ...OF_SITES,
     fault: "no decision follows a complete transition",
-    patch: () => replace(PlanSeries, "onEnd", () => () => {}),
+    patch: () => replace(PlanSeries, "confirm", () => () => {}),
   },
   "grants-ignored": {
     ...OF_PAIRS,

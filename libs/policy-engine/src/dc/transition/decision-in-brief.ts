@@ -17,6 +17,7 @@ export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
     held = [],
     postponed = [],
     heldProbes = [],
+    cycling = [],
   } = decision;
   const acted = new Set(actions.map(({ resource }) => resource));
   const each = Math.max(CANDIDATES_EACH_MIN, Math.floor(CANDIDATES_MAX / acted.size));
@@ -39,6 +40,7 @@ export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
     held,
     postponed,
     ...(heldProbes.length > 0 && { heldProbes }),
+    ...(cycling.length > 0 && { cycling }),
     ...(unmanaged.length > 0 && { state: { resources: unmanaged } }),
   };
 }

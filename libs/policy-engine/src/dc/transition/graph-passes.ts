@@ -18,7 +18,6 @@ import { type PendingNotifications, withoutLateNotices } from "./pending-notific
 import type { HeldPlan } from "../../planning/graph/hold-back.ts";
 import type { HolderProbes } from "./holder-probes.ts";
 import { withOperationMarks } from "./operation-marks.ts";
-import type { PlanContext, PlanSeries } from "./plan-series.ts";
 import { withProbesFirst } from "./unverified-states.ts";
 
 export interface AdaptedPlan extends Reconciled {
@@ -26,8 +25,7 @@ export interface AdaptedPlan extends Reconciled {
   readonly heldProbes: readonly OperationAction[];
 }
 
-export interface PassContext extends DiskContext, PlanContext {
-  readonly series: PlanSeries;
+export interface PassContext extends DiskContext {
   readonly probes: HolderProbes;
   /** The operations of earlier transitions that the scheduler took to be in progress. */
   readonly open: readonly OpenOperation[];
@@ -53,16 +51,6 @@ export interface GraphPass {
  * that is not outdated.
  */
 export const GRAPH_PASSES: readonly GraphPass[] = [
-  {
-    name: "break cycles",
-    reason:
-      "Some constraints have no stable placement. A confirming plan leaves a resource alone if it " +
-      "would repeat a stop, demotion or migration of an earlier one.",
-    apply: (plan, context) => ({
-      ...plan,
-      graph: context.series.withoutCycles(plan.graph, asScheduled(context.replica), context),
-    }),
-  },
   {
     name: "adjust the waits for fencing",
     reason:
@@ -103,8 +91,8 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
   {
     name: "mark operations in doubt",
     reason:
-      "An executor must know whether the ledger has a holder, and the stop of a rejected or merely " +
-      "possible copy must not get its node fenced.",
+      "An executor must know whether the ledger has a holder, and a stop must not get its node " +
+      "fenced if the copy's state says that it blocks.",
     apply: (plan, { replica }) => ({ ...plan, graph: withOperationMarks(plan.graph, replica) }),
   },
   {

@@ -32,7 +32,7 @@ test.each([
   "after [$completed], the confirming plan [$next] is run: $isRun",
   ({ completed, next, isRun }) => {
     const series = new PlanSeries();
-    series.onEnd(graphOf(completed).actions, 0);
+    series.confirm(graphOf(completed).actions, 0);
     expect([series.takeDue(0), series.takeDue(0)]).toEqual([true, false]);
     expect(series.onPlan(graphOf(next), CONFIRMING)).toBe(isRun);
   },
@@ -40,7 +40,7 @@ test.each([
 
 test("a plan that has a cause of its own is run, even if it repeats the last one", () => {
   const series = new PlanSeries();
-  series.onEnd(graphOf("stop start").actions, 0);
+  series.confirm(graphOf("stop start").actions, 0);
   expect(series.onPlan(graphOf("stop start"), REQUESTED)).toBe(true);
   expect(series.takeDue(0)).toBe(false);
 });
@@ -50,7 +50,7 @@ test("an endless series goes on with growing pauses, until a plan is empty", () 
   const pausesMs = [];
   for (let round = 0, nowMs = 0; round < 18; round += 1) {
     const completedAtMs = nowMs;
-    series.onEnd(graphOf(`task${round}`).actions, nowMs);
+    series.confirm(graphOf(`task${round}`).actions, nowMs);
     while (!series.takeDue(nowMs)) nowMs += 500;
     pausesMs.push(nowMs - completedAtMs);
     series.onPlan(graphOf(`task${round + 1}`), CONFIRMING);

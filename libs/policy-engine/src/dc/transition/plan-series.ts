@@ -4,10 +4,9 @@
  */
 import type { MonotonicMs, ResourceId } from "@quorate/core";
 import type { Action, Graph } from "@quorate/transition";
-import { holdBack } from "../../planning/graph/hold-back.ts";
-import { hasNewOperations, interruptionsIn, operationKey } from "../../planning/settle.ts";
-import type { Indexed } from "../../resource-state/constrained-resources.ts";
-import { tiedTo, topOf } from "../../resource-state/related-resources.ts";
+import { interruptionsIn } from "../../planning/rules/placement-cycles.ts";
+import { hasNewOperations } from "../../planning/settle.ts";
+import { type Interruption, placeKey } from "../../snapshot/facts.ts";
 
 /** After this many confirming plans with new operations, each further one waits for a pause. */
 const UNPAUSED_PLANS_MAX = 10;
@@ -17,6 +16,8 @@ export interface PlanContext {
   readonly isConfirmation: boolean;
   /** True if operations of earlier transitions still run, so that even an empty plan is not final. */
   readonly isBusy: boolean;
+  /** The resources that the plan has pinned, because they would move again. */
+  readonly cycling?: readonly ResourceId[] | undefined;
 }
 
 export class PlanSeries {
@@ -24,23 +25,34 @@ export class PlanSeries {
   #previous: readonly Action[] = [];
   /** The number of confirming plans with new operations since the cluster was last settled. */
   #length = 0;
+  #isConfirming = false;
   #dueAtMs: MonotonicMs = Infinity;
-  /** The resource of each stop, demotion and migration of those plans, by operation. */
-  readonly #interruptions = new Map<string, ResourceId>();
-  readonly #cycling = new Set<ResourceId>();
+  readonly #interrupted = new Map<string, Interruption>();
+  #cycling: readonly ResourceId[] = [];
 
   /** True if the series has passed its limit. */
   get isEndless(): boolean {
     return this.#length >= UNPAUSED_PLANS_MAX;
   }
 
-  /** The resources that every plan would move again. */
+  /** The resources that were pinned when the last series ended. */
   get cycling(): readonly ResourceId[] {
-    return [...this.#cycling].sort();
+    return this.#cycling;
+  }
+
+  /** The fact of that name, for the next confirming plan. */
+  get interrupted(): readonly Interruption[] {
+    return [...this.#interrupted.values()];
+  }
+
+  /** Call when a transition is closed, with the operations that it has sent. */
+  onClose(sent: readonly Action[]): void {
+    for (const step of this.#isConfirming ? interruptionsIn(sent) : [])
+      this.#interrupted.set(`${step.task} ${placeKey(step)}`, step);
   }
 
   /** Call with a complete transition's actions, or with those that the interlock has left undone. */
-  onEnd(actions: readonly Action[], nowMs: MonotonicMs): void {
+  confirm(actions: readonly Action[], nowMs: MonotonicMs): void {
     const pauseMs = PAUSE.minMs * 2 ** (this.#length - UNPAUSED_PLANS_MAX);
     this.#previous = actions;
     this.#dueAtMs = nowMs + (this.isEndless ? Math.min(pauseMs, PAUSE.maxMs) : 0);
@@ -53,38 +65,21 @@ export class PlanSeries {
     return true;
   }
 
-  /**
-   * Some constraints have no stable placement. So confirming plans may interrupt a copy in the same
-   * way only once, until a plan leaves it and all tied resources alone.
-   */
-  withoutCycles(graph: Graph, resources: Indexed, { isConfirmation, isBusy }: PlanContext): Graph {
-    if (this.#interruptions.size === 0) return graph;
-    const changing = tiedTo(
-      resources,
-      graph.actions.flatMap(({ resource }) => resource ?? []),
-    );
-    for (const [key, resource] of isBusy ? [] : this.#interruptions) {
-      if (changing.has(topOf(resources, resource))) continue;
-      this.#interruptions.delete(key);
-      this.#cycling.delete(resource);
-    }
-    const repeated = (isConfirmation ? interruptionsIn(graph) : []).flatMap(
-      (action) => this.#interruptions.get(operationKey(action)) ?? [],
-    );
-    for (const resource of repeated) this.#cycling.add(resource);
-    const hold = { reason: "its placement does not settle", resources: repeated };
-    return holdBack(graph, [hold], { resources, followers: "overtake" }).graph;
-  }
-
   /** Call for every plan. Returns false if it has no new operation, and so is not carried out. */
-  onPlan(graph: Graph, { isConfirmation, isBusy }: PlanContext): boolean {
+  onPlan(graph: Graph, { isConfirmation, isBusy, cycling = [] }: PlanContext): boolean {
     const isNew = hasNewOperations(graph, isConfirmation ? this.#previous : []);
     this.#dueAtMs = Infinity;
-    if (!isNew && !isBusy) this.#length = 0;
-    if (!isNew || !isConfirmation) return isNew;
-    this.#length += 1;
-    for (const action of interruptionsIn(graph))
-      this.#interruptions.set(operationKey(action), action.resource!);
-    return true;
+    this.#isConfirming = isConfirmation;
+    if (isNew) this.#length += Number(isConfirmation);
+    else if (!isBusy) this.#endSeries(cycling);
+    return isNew;
+  }
+
+  /** A cycle is remembered, so that a later change moves its resources only once. */
+  #endSeries(cycling: readonly ResourceId[]): void {
+    this.#length = 0;
+    this.#cycling = cycling;
+    for (const [key, { resource }] of this.#interrupted)
+      if (!cycling.includes(resource)) this.#interrupted.delete(key);
   }
 }

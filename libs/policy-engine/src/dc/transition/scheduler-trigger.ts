@@ -49,6 +49,11 @@ export class SchedulerTrigger {
     return this.#reason !== null || this.#isConfirmationDue;
   }
 
+  /** True if the next run has no other cause than a complete transition. */
+  get isOnlyConfirming(): boolean {
+    return this.#reason === null && this.#changed === null;
+  }
+
   get hasFailed(): boolean {
     return this.#undecidedUntilMs !== null;
   }

@@ -134,7 +134,7 @@ export class TransitionController {
     return this.#interlock.refusals;
   }
 
-  get series(): Pick<PlanSeries, "isEndless" | "cycling"> {
+  get series(): Pick<PlanSeries, "isEndless" | "cycling" | "interrupted"> {
     return this.#series;
   }
 
@@ -253,11 +253,8 @@ export class TransitionController {
     this.#ended = [];
     this.#asked = false;
     if (this.#overlooksOwnFencing(decision.graph)) return;
-    const context = { isConfirmation, isBusy: this.#leftover.length + ended.length > 0 };
     const plan = applyGraphPasses(decision, {
       ...this.#interlock.passContext,
-      ...context,
-      series: this.#series,
       open: [...this.#leftover, ...ended],
       ended,
       pendingNotifications: this.#pendingNotifications,
@@ -268,7 +265,8 @@ export class TransitionController {
     const postponed = (decision.postponed ?? []).map((id) => topOf(replica, id));
     this.#held = new Set([...plan.held, ...postponed]);
     this.#settlement.onPlan(decision, plan);
-    const isNew = this.#series.onPlan(graph, context);
+    const isBusy = this.#leftover.length + ended.length > 0;
+    const isNew = this.#series.onPlan(graph, { isConfirmation, isBusy, cycling: decision.cycling });
     this.#interlock.onPlan(plan.refusals, !isNew && hasNewOperations(graph, []));
     if (!isNew) {
       this.#settlement.onUnfinished(graph.actions.filter(({ kind }) => kind !== "pseudo"));
@@ -360,7 +358,7 @@ export class TransitionController {
     if (outcome === "failed" && !(isRepeated && hasCycle))
       this.#options.ports.requestDecision(detail);
     if (outcome !== "failed")
-      this.#series.onEnd(outcome === "complete" ? graph.actions : unfinished, time.nowMs);
+      this.#series.confirm(outcome === "complete" ? graph.actions : unfinished, time.nowMs);
   }
 
   /**
@@ -552,6 +550,7 @@ export class TransitionController {
   #close({ outcome, detail }: RunEnd, { wallMs: atMs }: Time): void {
     const transition = this.#run?.transition ?? 0;
     if (this.#run !== null) this.#pendingNotifications.onEnd(this.#run);
+    this.#series.onClose(this.#run?.sent ?? []);
     this.#settlement.onUnfinished([...(this.#run?.unfinished ?? []), ...this.refusals]);
     this.#run = null;
     const revoked = this.#interlock.closeGrants();

@@ -111,6 +111,11 @@ export class TransitionRun {
     return [...this.#gated.values()].filter((verdict) => verdict !== "ungranted");
   }
 
+  /** The operations that this transition has sent to executors. */
+  get sent(): readonly Action[] {
+    return Array.from(this.#sent, (id) => this.graph.actions[id]!);
+  }
+
   /** Like `open`, but without the operations that are about to be checked. */
   get inProgress(): readonly Step[] {
     const operations = this.#walk.inFlight().filter(isOperation);

@@ -22,6 +22,7 @@ import { pinsForMigrations } from "./moving-storage.ts";
 import { orderNestedGuests } from "./nested-guests.ts";
 import { suspendPingCycles } from "./ping-cycles.ts";
 import { markPinnedMonitors } from "./pinned-monitors.ts";
+import { pinsOfCycling } from "./placement-cycles.ts";
 import type { FactRule, GraphRule, PlacementRule } from "./rule.ts";
 import { gatherPartners } from "./scattered-partners.ts";
 import { limitLastMigrations, stopsBeforeDeadline } from "./shutdown-deadline.ts";
@@ -71,6 +72,7 @@ export const PLACEMENT_RULES: readonly PlacementRule[] = [
   stopsOfUsers,
   pinsOfStranded,
   gatherPartners,
+  pinsOfCycling,
 ];
 
 /** These all judge the same graph, so their order does not matter. */
