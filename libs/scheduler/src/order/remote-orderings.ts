@@ -136,8 +136,9 @@ function orderOther(path: Path, state: ConnectionState): void {
     up(path, impliesThen);
   } else if (isProbe(action) && state === "failed") {
     markForFencing(node, "resources are in unknown state and connection is unrecoverable");
-    // Fencing the node makes the resource's state known, so the probe is not needed.
-    action.runnable = false;
+    // The probe waits for a start that never comes. It must not be unrunnable yet, or it would
+    // block new clone instances, although fencing the node makes their state known.
+    up(path);
   } else if (connection.runningOn.length > 0 && state === "stopped") {
     down(path, runnableLeft);
   } else {
