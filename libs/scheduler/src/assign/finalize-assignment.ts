@@ -46,9 +46,11 @@ function place(resource: Resource, node: Node | null): void {
  */
 export function loseNode(resource: Resource, choice: string): boolean {
   const placed = leavesOf(resource).filter((leaf) => leaf.assigned !== null);
-  for (const leaf of placed) {
+  // A member that `leaveUnassigned` has left without a node may still have runnable monitors
+  for (const leaf of leavesOf(resource)) {
+    const reason = leaf.assigned === null ? (leaf.choice ?? choice) : choice;
     undoAssignment(leaf);
-    finalizeAssignment(leaf, null, choice);
+    finalizeAssignment(leaf, null, reason);
   }
   return placed.length > 0;
 }
