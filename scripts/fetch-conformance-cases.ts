@@ -13,16 +13,16 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
-import { downloadDebianSource, unpackDebianPackage } from "@quorate/fixtures/debian-package";
+import { join } from "node:path";
+import { downloadDebianSource } from "@quorate/fixtures/debian-package";
 import { FETCHED_KIT, PACEMAKER_3 } from "../libs/scheduler/conformance/case-sets.ts";
 import { askOracle } from "../libs/scheduler/conformance/crm-simulate-oracle.ts";
+import { PACEMAKER_SUITE, provideCrmSimulate } from "./debian-crm-simulate.ts";
 import { readToolOptions } from "./parse-dev-script-options.ts";
 
 /** The id of each case, and its date if it has one. */
 type Cases = ReadonlyMap<string, string | undefined>;
 
-const SUITE = "trixie";
 /** The time of a case that has none of its own. */
 const DEFAULT_DATE = "2026-01-01 00:00:00Z";
 const TAR_TIMEOUT_MS = 600_000;
@@ -49,29 +49,13 @@ try {
 
 /** Unpacks the CIBs, and returns the cases that Pacemaker's test driver lists. */
 async function fetchInputs(): Promise<Cases> {
-  await downloadDebianSource("pacemaker", { suite: SUITE, dir: work });
+  await downloadDebianSource("pacemaker", { suite: PACEMAKER_SUITE, dir: work });
   const archive = find(`pacemaker_${PACEMAKER_3.version}.orig.tar.{gz,xz}`);
   const members = ["*/cts/scheduler/xml", "*/cts/cts-scheduler.in"];
   tar("-xf", archive, "--strip-components=2", "--wildcards", ...members);
   const driver = readFileSync(join(work, "cts-scheduler.in"), "utf8");
   const cases = driver.matchAll(/^ *SchedulerTest\("([^"]+)"(?:.*\["-t", "([^"]+)")?/gm);
   return new Map([...cases].map(([, id = "", date]) => [id, date]));
-}
-
-/** Puts `crm_simulate` into PATH. It runs with Debian 13's loader and libraries on any release. */
-async function provideCrmSimulate(): Promise<void> {
-  const root = join(work, "debian");
-  await unpackDebianPackage("pacemaker-cli-utils", root, { suite: SUITE, withDependencies: true });
-  const loader = find("debian/usr/lib/*/ld-linux*");
-  // The libraries of cluster-glue are not in the multiarch directory.
-  const libraries = `${dirname(loader)}:${root}/usr/lib`;
-  const script = `#!/bin/sh
-export PCMK_schema_directory="${root}/usr/share/pacemaker"
-exec "${loader}" --library-path "${libraries}" "${root}/usr/sbin/crm_simulate" "$@"
-`;
-  writeFileSync(join(work, "crm_simulate"), script, { mode: 0o755 });
-  process.env["PATH"] = `${work}:${process.env["PATH"] ?? ""}`;
-  delete process.env["QUORATE_PACEMAKER_SHELL"];
 }
 
 /** Writes the expected decisions. */
