@@ -1,21 +1,23 @@
 /**
- * Compares the scheduler with crm_simulate of Pacemaker 3 on random CIBs. `pacemaker-shell.ts`
- * says how to use one in a container.
+ * Compares the scheduler with crm_simulate of Pacemaker 3 on random CIBs. Unless that is installed,
+ * it is unpacked from Debian 13. `pacemaker-shell.ts` says how to use one in a container.
  *
- * - npm run compare -- differential [--seeds N] [--start S] [--features all|a,b,c] [--rounds R] [--out DIR]
- *   [--shrink]
- * - npm run compare -- differential --cibs DIR (uses the CIBs in DIR; each must have an execution-date)
+ * - npm run compare -- differential [--seeds N] [--start S] [--features all|a,b,c] [--rounds R]
+ *   [--out DIR] [--shrink]
+ * - npm run compare -- differential --cibs DIR (uses the CIBs in DIR; each needs an execution-date)
  *
  * Prints the number of matches per level and the seeds that differ, and writes their CIBs to
- * `--out`. `--shrink` prints a minimal CIB for each difference. Cases in which Pacemaker's graph
- * has a cycle are listed separately, because its answer may be arbitrary. Exits with 0 if at least
- * one case was compared and no other case differs.
+ * `--out`. `--shrink` prints a minimal CIB for each difference. Deliberate differences are listed
+ * by kind (see `deliberate-differences.ts`). Cases in which Pacemaker's graph has a cycle are
+ * listed separately too, because its answer may be arbitrary. Exits with 0 if at least one case
+ * was compared and no other case differs.
  *
  * `--rounds` is the number of rounds per seed. Each further round injects new faults into the CIB
  * that Pacemaker produced, so histories written by Pacemaker itself are tested too.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { provideCrmSimulate } from "../../../scripts/debian-crm-simulate.ts";
 import {
   filesIn,
   orUsage,
@@ -71,6 +73,8 @@ const tally = {
 };
 const differing: string[] = [],
   apart: string[] = [];
+/** The names of the cases that differ deliberately, by their causes. */
+const deliberate = new Map<string, string[]>();
 if (values.out !== undefined) mkdirSync(values.out, { recursive: true });
 
 function* cases(): Generator<Case> {
@@ -117,17 +121,20 @@ async function compare({ name, xml, left, seed }: Case): Promise<Case | null> {
     tally.refused++;
     return null;
   }
-  const { same, wrong, graphProblem, cibAfter } = verdict;
+  const { same, wrong, causes, graphProblem, cibAfter } = verdict;
   if (graphProblem !== null) tally.incomplete++;
   count(same);
-  if (wrong.length > 0) {
+  if (causes.length > 0) {
+    deliberate.getOrInsert(causes.join(" and "), []).push(name);
+    save({ name, xml });
+  } else if (wrong.length > 0) {
     report(
       graphProblem === "circle" ? apart : differing,
       { name, xml },
       `${wrong.join(" ")}${graphProblem === null ? "" : ` (${graphProblem})`}`,
     );
-    if (values.shrink) await showSmallest(name, xml, verdict);
   }
+  if (wrong.length > 0 && values.shrink) await showSmallest(name, xml, verdict);
   if (left === 0 || cibAfter === "") return null;
   return {
     name: `seed ${seed} round ${rounds - left + 1}`,
@@ -139,6 +146,10 @@ async function compare({ name, xml, left, seed }: Case): Promise<Case | null> {
 
 function report(list: string[], { name, xml }: Pick<Case, "name" | "xml">, what: string): void {
   list.push(`${name}: ${what}`);
+  save({ name, xml });
+}
+
+function save({ name, xml }: Pick<Case, "name" | "xml">): void {
   if (values.out !== undefined)
     writeFileSync(join(values.out, `${name.replaceAll(" ", "-")}.xml`), xml);
 }
@@ -154,6 +165,7 @@ async function showSmallest(name: string, xml: string, verdict: Verdict): Promis
     return (
       next !== null &&
       next.graphProblem === verdict.graphProblem &&
+      next.causes.join() === verdict.causes.join() &&
       next.lines.some((line) => lines.has(line))
     );
   });
@@ -172,6 +184,10 @@ function count(same: Readonly<Record<Level, boolean>>): void {
   }
 }
 
+if (process.env["QUORATE_PACEMAKER_SHELL"] === undefined && whyNoPacemaker() !== null)
+  await provideCrmSimulate().catch((error: Error) =>
+    usage(`cannot get crm_simulate from Debian 13: ${error.message}`),
+  );
 const missing = whyNoPacemaker();
 if (missing !== null) usage(missing);
 await work(cases());
@@ -188,12 +204,18 @@ for (const step of STEPS)
   console.log(
     `${step}      ${String(tally.equal[step]).padStart(5)} ${percent(tally.equal[step]).padStart(9)}  ${String(tally.through[step]).padStart(5)} ${percent(tally.through[step]).padStart(9)}`,
   );
+for (const [kind, names] of [...deliberate].toSorted(([a], [b]) => (a < b ? -1 : 1)))
+  console.log(`deliberate, ${kind}: ${names.length} (${names.join(", ")})`);
 for (const [title, list] of [
-  ["differing", differing],
+  ["differing otherwise", differing],
   ["differing with a cyclic graph", apart],
 ] as const) {
   if (list.length > 0) console.log(`${title}:\n  ${list.toSorted(byNumber).join("\n  ")}`);
 }
+console.log(
+  `differential: ${tally.through.L3} equal, ${[...deliberate.values()].flat().length} differ ` +
+    `deliberately, ${apart.length} with a cyclic graph, ${differing.length} otherwise`,
+);
 // The `differing` list also contains the cases that crashed.
 process.exitCode = tally.compared === 0 || differing.length > 0 ? 1 : 0;
 

@@ -3,6 +3,7 @@
  * next role (see libs/scheduler/rules/3-actions.md R).
  */
 import type { Cluster } from "../model/cluster.ts";
+import { applies } from "../model/deliberate-rules.ts";
 import type { Node, Resource } from "../model/working-types.ts";
 import { currentNode, mayChange } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
@@ -37,7 +38,9 @@ export function planPrimitive(cluster: Cluster, resource: Resource): void {
   // `stopUnexpected` makes the start a pseudo action, so a copy must remain on the assigned node
   const needsStart =
     resource.amended === "stop" ||
-    (resource.assigned !== null && !resource.runningOn.includes(resource.assigned));
+    (resource.assigned !== null &&
+      !resource.runningOn.includes(resource.assigned) &&
+      applies("unexpected-only"));
   if (stopsUnexpected && !needsStart) resource.stopUnexpected = true;
   if (resource.startPending) {
     requestAction(cluster, {

@@ -3,6 +3,7 @@
  */
 import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import type { Cluster } from "../model/cluster.ts";
+import { applies } from "../model/deliberate-rules.ts";
 import { isAvailable } from "../model/node.ts";
 import type { Node, Resource } from "../model/working-types.ts";
 import type { ScoreTable } from "../model/score-table.ts";
@@ -139,7 +140,7 @@ function staysOn(cluster: Cluster, plan: Distribution, instance: Resource, curre
     // As in Pacemaker, the members of a group get no second attempt if there was no node at all.
     // They keep the scores that explain this. Unlike in Pacemaker, a reserved node still counts:
     // if every instance left it to another one, the clone would run nowhere.
-    if (node === null && plan.reserved.size === 0) {
+    if (node === null && (plan.reserved.size === 0 || !applies("cloned-group"))) {
       restoreTables(saved.slice(0, 1));
       instance.provisional = true;
       return false;

@@ -6,6 +6,7 @@
  */
 import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import type { Cluster } from "../model/cluster.ts";
+import { applies } from "../model/deliberate-rules.ts";
 import { isAvailable } from "../model/node.ts";
 import type { Colocation, Node, Resource } from "../model/working-types.ts";
 import { currentNode, mayChange } from "../model/resource.ts";
@@ -99,8 +100,13 @@ function assignPrimitive(
  */
 function applyColocations(cluster: Cluster, resource: Resource): void {
   // Pairing settles on one node, so the other colocations must have ruled out theirs
-  const isPairing = (one: Colocation): number =>
-    Number(isMandatory(one) && one.primary.kind === "clone" && isPairedWith(one.primary, one));
+  const isPairing = (colocation: Colocation): number =>
+    Number(
+      isMandatory(colocation) &&
+        colocation.primary.kind === "clone" &&
+        isPairedWith(colocation.primary, colocation) &&
+        applies("interleaved-unpaired"),
+    );
   const followed = asDependent(resource).toSorted((a, b) => isPairing(a) - isPairing(b));
   const following = asPrimary(resource);
   for (const mandatory of MANDATORY_FIRST) {

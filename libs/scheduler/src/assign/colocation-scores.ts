@@ -12,6 +12,7 @@ import {
 } from "../model/bundle.ts";
 import { compareCapacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
+import { applies } from "../model/deliberate-rules.ts";
 import { insertionSort } from "../model/insertion-sort.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { compareBytes, isAvailable, isRemote } from "../model/node.ts";
@@ -221,7 +222,7 @@ function applyBundlePrimary(
  * instance of `clone`, and may change its node at every decision.
  */
 export function isPairedWith(clone: Resource, { dependent, score }: Colocation): boolean {
-  if (score < 0) return false;
+  if (score < 0 && applies("interleaved-apart")) return false;
   return isInterleaved(dependent) && perNodeMax(dependent) === perNodeMax(clone);
 }
 

@@ -3,6 +3,7 @@
  * B8).
  */
 import { giveCapacityBack, takeCapacity } from "../model/capacity.ts";
+import { applies } from "../model/deliberate-rules.ts";
 import type { Node, Resource } from "../model/working-types.ts";
 import { leavesOf } from "../model/resource.ts";
 
@@ -22,7 +23,8 @@ export function finalizeAssignment(resource: Resource, node: Node | null, choice
   resource.nextRole = "Stopped";
   for (const action of resource.actions) {
     // A cancellation becomes unrunnable below. It must not block the demotion, which ends monitors
-    if (action.task === "cancel") for (const output of action.outputs) output.flags = 0;
+    if (action.task === "cancel" && applies("interleaved-unpaired"))
+      for (const output of action.outputs) output.flags = 0;
     if (action.task === "stop") action.optional = false;
     else if (action.task === "start" || (action.intervalMs > 0 && action.targetRc !== 7))
       action.runnable = false;

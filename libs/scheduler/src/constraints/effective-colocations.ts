@@ -4,6 +4,7 @@
  * change the returned lists.
  */
 import { replicaOfContainer } from "../model/bundle.ts";
+import { applies } from "../model/deliberate-rules.ts";
 import { INFINITY } from "../model/score.ts";
 import { mayChange } from "../model/resource.ts";
 import type { Colocation, Resource } from "../model/working-types.ts";
@@ -34,7 +35,11 @@ function effective(resource: Resource, side: ColocationSide): List {
         return side === "thisWith" ? joined(list, behindUnmanaged(above, resource), side) : list;
       group = above;
     }
-    list = joined(list, own(above, side), side);
+    const inherited = own(above, side);
+    // If the resource has colocations of its own, Pacemaker 3.0.0 takes the first of its group,
+    // clone or bundle in place of all the others
+    const repeatsFirst = !applies("inherited-colocations") && list.length > 0;
+    list = joined(list, repeatsFirst ? inherited.map(() => inherited[0]!) : inherited, side);
   }
   if (group?.group?.colocated !== true) return list;
   for (const member of group.children) {
@@ -68,7 +73,7 @@ function takesFromBundle(resource: Resource, bundle: Resource): boolean {
 /** Members after an unmanaged one need the group's mandatory colocations themselves. */
 function behindUnmanaged(group: Resource, member: Resource): List {
   if (group.thisWith.length === 0) return group.thisWith;
-  const first = group.children.find((one) => one === member || !mayChange(one));
+  const first = group.children.find((child) => child === member || !mayChange(child));
   return first === member ? [] : group.thisWith.filter(({ score }) => score >= INFINITY);
 }
 

@@ -2,6 +2,7 @@
  * Helpers for bundles. A bundle is a set of identical containers, each with an optional IP address,
  * connection and inner resource (see libs/scheduler/rules/1-state.md J).
  */
+import { applies } from "./deliberate-rules.ts";
 import type { Node, Replica, Resource } from "./working-types.ts";
 
 /** Returns the bundle that contains the resource, or null if the resource is not in a bundle. */
@@ -61,6 +62,7 @@ export function isInterleaved(whole: Resource): boolean {
 
 /** Returns the configured maximum number of instances or replicas per node. */
 export function perNodeMax(whole: Resource): number {
+  if (whole.clone !== null && !applies("interleaved-node-max")) return whole.clone.nodeMax;
   return whole.clone?.nodeMaxWritten ?? whole.bundle?.perHost ?? 1;
 }
 

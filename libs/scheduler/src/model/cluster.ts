@@ -2,6 +2,7 @@
  * The scheduler's working state, which is built for each scheduler run and discarded afterwards.
  */
 import { mayChange } from "./resource.ts";
+import { applies } from "./deliberate-rules.ts";
 import type { XmlElement } from "@quorate/cib";
 import type { IdIndex } from "../read/attribute-sets.ts";
 import type { AmendedHistories } from "../read/history/amended-histories.ts";
@@ -168,7 +169,9 @@ export function canFence(cluster: Cluster, node: Node, inside: readonly Node[] =
   }
   if (!cluster.options.fencingEnabled || !cluster.haveFenceDevice) return false;
   if (cluster.haveQuorum || cluster.options.noQuorumPolicy === "ignore") return true;
-  return node.online && (cluster.options.fenceRemoteWithoutQuorum || !mayHaveMoved(cluster, node));
+  if (cluster.options.fenceRemoteWithoutQuorum || !applies("remote-without-quorum"))
+    return node.online;
+  return node.online && !mayHaveMoved(cluster, node);
 }
 
 /** True for a remote node whose connection may have been recovered in another partition. */

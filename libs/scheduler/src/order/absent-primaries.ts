@@ -17,6 +17,7 @@ import { promotionScore } from "../assign/promotion-scores.ts";
 import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
+import { applies } from "../model/deliberate-rules.ts";
 import { leavesOf, mayChange, topOf } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import { INFINITY } from "../model/score.ts";
@@ -42,12 +43,15 @@ export function newAbsentPrimaries(
   // While frozen, a resource that a ban stops could not start elsewhere
   if (!haveQuorum && options.noQuorumPolicy === "freeze") return [];
   const keys = new Set(corrected.map(keyOf));
-  const isNew = (one: AbsentPrimary): boolean => !keys.has(keyOf(one));
+  const isNew = (primary: AbsentPrimary): boolean => !keys.has(keyOf(primary));
   // The ban of a clone may move the primary of a promotion to a node where it can start
   const instances = resources.flatMap(blockedInstances).filter(isNew);
   if (instances.length > 0) return instances;
   return resources
-    .flatMap((one) => [...blockedPromotions(cluster, one), ...unpairedPromotions(cluster, one)])
+    .flatMap((resource) => [
+      ...blockedPromotions(cluster, resource),
+      ...unpairedPromotions(cluster, resource),
+    ])
     .filter(isNew);
 }
 
@@ -55,13 +59,13 @@ export function newAbsentPrimaries(
 export function banAbsentPrimaries(cluster: Cluster, absent: readonly AbsentPrimary[]): void {
   for (const { correction, resource: id, node: name, primary } of absent) {
     if (correction === "unassign-instance") continue;
-    const node = cluster.nodes.find((one) => one.name === name)!;
+    const node = cluster.nodes.find((candidate) => candidate.name === name)!;
     if (correction === "free-node") {
       for (const leaf of leavesOf(instanceOf(cluster, { resource: id, primary })))
         cluster.absentFrom.set(leaf, node);
       continue;
     }
-    const resource = cluster.resources.find((one) => one.id === id)!;
+    const resource = cluster.resources.find((candidate) => candidate.id === id)!;
     if (correction === "ban-clone")
       addNodeScore(cluster, resource, node.index, ban("order", "its start there is blocked"));
     else
@@ -90,8 +94,8 @@ function instanceOf(
   { resources }: Cluster,
   { resource, primary }: Pick<AbsentPrimary, "resource" | "primary">,
 ): Resource {
-  const clone = resources.find((one) => one.id === primary)!;
-  return [...clone.children, ...leavesOf(clone)].find((one) => one.id === resource)!;
+  const clone = resources.find((candidate) => candidate.id === primary)!;
+  return [...clone.children, ...leavesOf(clone)].find((candidate) => candidate.id === resource)!;
 }
 
 function keyOf({ correction, resource, node }: AbsentPrimary): string {
@@ -103,7 +107,7 @@ function keyOf({ correction, resource, node }: AbsentPrimary): string {
  * If no instance will run, the dependents are usually blocked without a correction.
  */
 function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
-  if (clone.kind !== "clone") return [];
+  if (clone.kind !== "clone" || !applies("blocked-instance")) return [];
   const blocked = clone.children.flatMap((instance) => {
     const node = blockedNode(instance);
     return node === null ? [] : [{ instance, node }];
@@ -147,7 +151,9 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
 function hasUnblockedDependent(clone: Resource): boolean {
   if (clone.children[0]?.kind !== "group") return false;
   return asPrimary(clone)
-    .filter((one) => isMandatoryOnNode(one) && one.dependentRole !== "Promoted")
+    .filter(
+      (colocation) => isMandatoryOnNode(colocation) && colocation.dependentRole !== "Promoted",
+    )
     .flatMap(({ dependent }) => leavesOf(dependent))
     .some((leaf) => mayChange(leaf) && leaf.runningOn.length > 0 && willRun(leaf));
 }
@@ -161,7 +167,7 @@ function hasPartnersElsewhere(clone: Resource, tried: readonly Node[]): boolean 
       if (resource?.kind !== "clone" || resource === clone) return [];
       const needsPrimary = (notification?.operation ?? task) === "promoted";
       const partners = leavesOf(resource).filter(
-        (one) => willRun(one) && (!needsPrimary || one.nextRole === "Promoted"),
+        (leaf) => willRun(leaf) && (!needsPrimary || leaf.nextRole === "Promoted"),
       );
       return [partners.map(({ assigned }) => assigned!)];
     });
@@ -183,7 +189,9 @@ function mayHidePrimary(clone: Resource, node: Node): boolean {
     leaves.every(({ role }) => role !== "Promoted") &&
     leaves
       .flatMap(({ actions }) => actions)
-      .some((one) => one.task === "monitor" && one.intervalMs === 0 && one.node === node)
+      .some(
+        (action) => action.task === "monitor" && action.intervalMs === 0 && action.node === node,
+      )
   );
 }
 
@@ -191,7 +199,7 @@ function mayHidePrimary(clone: Resource, node: Node): boolean {
 function blockedMembers(clone: Resource): readonly AbsentPrimary[] {
   return clone.children
     .map(leavesOf)
-    .filter((leaves) => leaves.some((one) => !mayChange(one)))
+    .filter((leaves) => leaves.some((leaf) => !mayChange(leaf)))
     .flat()
     .flatMap((leaf): readonly AbsentPrimary[] => {
       const node = leaf.runningOn.length === 0 ? blockedNode(leaf) : null;
@@ -213,8 +221,8 @@ function blockedNode(instance: Resource): Node | null {
 
 /** With `notify`, the dependents wait for the notification that follows. */
 function hasActiveOrderedDependent(clone: Resource): boolean {
-  const ends = clone.actions.filter((one) =>
-    ["running", "promoted"].includes(one.notification?.operation ?? one.task),
+  const ends = clone.actions.filter((action) =>
+    ["running", "promoted"].includes(action.notification?.operation ?? action.task),
   );
   return ends
     .flatMap(({ outputs }) => outputs)
@@ -228,7 +236,7 @@ function hasActiveOrderedDependent(clone: Resource): boolean {
 }
 
 function blockedPromotions(cluster: Cluster, clone: Resource): readonly AbsentPrimary[] {
-  if (clone.clone?.promotable !== true) return [];
+  if (clone.clone?.promotable !== true || !applies("blocked-instance")) return [];
   const leaves = leavesOf(clone);
   const all = [...new Set(leaves.flatMap(({ assigned }) => assigned ?? []))];
   const promoted = leaves
@@ -236,10 +244,12 @@ function blockedPromotions(cluster: Cluster, clone: Resource): readonly AbsentPr
     .flatMap(({ nextRole, assigned }) => (nextRole === "Promoted" ? (assigned ?? []) : []));
   const current = leaves.flatMap(({ role, runningOn }) => (role === "Promoted" ? runningOn : []));
   return asDependent(clone)
-    .filter((one) => isMandatoryOnNode(one) && one.dependentRole === "Promoted")
+    .filter(
+      (colocation) => isMandatoryOnNode(colocation) && colocation.dependentRole === "Promoted",
+    )
     .flatMap(({ primary }) => {
       // Work on an unmanaged primary demotes nothing, but no new promotion may rely on it
-      const isUnmanaged = leavesOf(primary).every((one) => !mayChange(one));
+      const isUnmanaged = leavesOf(primary).every((leaf) => !mayChange(leaf));
       const lacksPrimary = (node: Node): boolean =>
         !(isUnmanaged && current.includes(node)) && isAbsent(cluster, primary, node);
       const about = {
@@ -256,11 +266,12 @@ function blockedPromotions(cluster: Cluster, clone: Resource): readonly AbsentPr
 /** An interleaved instance would wait for ever for a partner whose primary is on another node. */
 function unpairedPromotions(cluster: Cluster, clone: Resource): readonly AbsentPrimary[] {
   if (clone.clone?.promotable !== true) return [];
-  const isChosen = (one: Resource): boolean =>
-    leavesOf(one).some(({ nextRole }) => nextRole === "Promoted");
-  const willBePrimary = (one: Resource): boolean =>
-    isChosen(one) &&
-    (leavesOf(one)[0]?.role === "Promoted" || findAction(one, "promote", null)?.runnable !== false);
+  const isChosen = (instance: Resource): boolean =>
+    leavesOf(instance).some(({ nextRole }) => nextRole === "Promoted");
+  const willBePrimary = (instance: Resource): boolean =>
+    isChosen(instance) &&
+    (leavesOf(instance)[0]?.role === "Promoted" ||
+      findAction(instance, "promote", null)?.runnable !== false);
   return clone.children.flatMap((instance): readonly AbsentPrimary[] => {
     const [leaf] = leavesOf(instance);
     const promotion = findAction(instance, "promote", null);
@@ -274,21 +285,24 @@ function unpairedPromotions(cluster: Cluster, clone: Resource): readonly AbsentP
     const [partner] = promotion.inputs
       .flatMap(({ first }) => (first.task === "promote" ? (first.resource ?? []) : []))
       .filter(
-        (one) => topOf(one) !== clone && !isChosen(one) && topOf(one).children.some(willBePrimary),
+        (candidate) =>
+          topOf(candidate) !== clone &&
+          !isChosen(candidate) &&
+          topOf(candidate).children.some(willBePrimary),
       );
     if (partner === undefined) return [];
     // The ban must not hand the promotion to a copy that its agent has not offered
     const nodes = topOf(partner)
       .children.filter(willBePrimary)
-      .flatMap((one) => leavesOf(one)[0]?.assigned ?? []);
+      .flatMap((child) => leavesOf(child)[0]?.assigned ?? []);
     const isOffered = (node: Node): boolean =>
       clone.children.some(
-        (one) =>
-          leavesOf(one)[0]?.assigned === node &&
-          (promotionScore(cluster, clone, one, node) ?? -1) >= 0,
+        (child) =>
+          leavesOf(child)[0]?.assigned === node &&
+          (promotionScore(cluster, clone, child, node) ?? -1) >= 0,
       );
     // Without an instance beside that primary, any other one may get the promotion
-    const placed = clone.children.flatMap((one) => leavesOf(one)[0]?.assigned ?? []);
+    const placed = clone.children.flatMap((child) => leavesOf(child)[0]?.assigned ?? []);
     const heirs = nodes.some((node) => placed.includes(node)) ? nodes : placed;
     if (!heirs.every(isOffered)) return [];
     return [
@@ -307,10 +321,10 @@ function isAbsent({ known }: Cluster, primary: Resource, node: Node): boolean {
   const isClone = primary.kind === "clone";
   // A mandatory colocation needs the last member of a group, but any member of a cloned group
   const leaves = isClone ? leavesOf(primary) : leavesOf(primary).slice(-1);
-  if (primary.kind === "bundle" || (!isClone && leaves.every((one) => !mayChange(one))))
+  if (primary.kind === "bundle" || (!isClone && leaves.every((leaf) => !mayChange(leaf))))
     return false;
   // An unmanaged instance keeps running even without an assignment
-  if (leaves.some((one) => !mayChange(one) && one.runningOn.includes(node))) return false;
+  if (leaves.some((leaf) => !mayChange(leaf) && leaf.runningOn.includes(node))) return false;
   const assigned = leaves.filter((leaf) => leaf.assigned === node);
   if (assigned.some(willRun) || (assigned.length === 0 && !isClone)) return false;
   // Until it has been probed, as after a cleanup, the primary may well be running
@@ -324,9 +338,11 @@ function isMandatoryOnNode({ score, attribute }: Colocation): boolean {
 
 /** A dependent that others follow could change which instance is blocked, at every decision. */
 function keepsDependentDown(clone: Resource): boolean {
-  const repelled = asPrimary(clone).flatMap((one) => (one.score > -INFINITY ? [] : one.dependent));
+  const repelled = asPrimary(clone).flatMap((colocation) =>
+    colocation.score > -INFINITY ? [] : colocation.dependent,
+  );
   return (
-    repelled.every((one) => asPrimary(one).length === 0) &&
+    repelled.every((dependent) => asPrimary(dependent).length === 0) &&
     repelled.flatMap(leavesOf).some(({ assigned }) => assigned === null)
   );
 }

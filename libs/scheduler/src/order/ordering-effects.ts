@@ -8,6 +8,7 @@ import { loseNode } from "../assign/finalize-assignment.ts";
 import { ORDER } from "../model/action.ts";
 import { hasParts, insideOrSelf, partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
+import { applies } from "../model/deliberate-rules.ts";
 import type { Node, Ordering, PlannedAction, Resource } from "../model/working-types.ts";
 import { highestRole, mayChange } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
@@ -273,7 +274,7 @@ function applyInterleaved(
   for (const instance of partsOf(nextClone)) {
     const pair = findPair(change.cluster, firstClone, instance, leaving);
     if (pair === null) {
-      if (!leaving && effect.flag === ORDER.asymmetrical)
+      if (!leaving && effect.flag === ORDER.asymmetrical && applies("interleaved-unpaired"))
         awaitWholeClone(instance, next.task, effect, change);
       if (
         !leaving &&
@@ -311,6 +312,7 @@ function applyInterleaved(
 }
 
 function isNeverPlaced({ runningOn }: Resource, { task, node, pseudo }: PlannedAction): boolean {
+  if (!applies("interleaved-unpaired")) return false;
   return task === "start" && node === null && !pseudo && runningOn.length === 0;
 }
 
