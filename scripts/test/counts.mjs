@@ -49,6 +49,18 @@ export function countCases(output) {
   return { ...NO_TESTS, passed: Number(passed), failed: Number(failed) };
 }
 
+/**
+ * Counts random CIBs. One that differs only where Pacemaker's graph has a cycle counts as skipped.
+ * @param {string} output @returns {Counts}
+ */
+export function countComparedCibs(output) {
+  const summary = /^differential: (\d+) equal, (\d+) differ \D+(\d+) with \D+(\d+) otherwise$/gm;
+  const [, equal = 0, deliberate = 0, skipped = 0, failed = 0] = lastMatch(output, summary).map(
+    Number,
+  );
+  return { passed: equal + deliberate, failed, skipped };
+}
+
 /** Counts a whole chaos run as one test. @param {string} output @returns {Counts} */
 export function countVerdict(output) {
   if (/^chaos\S* nothing went wrong/m.test(output)) return { ...NO_TESTS, passed: 1 };

@@ -29,7 +29,7 @@ export const SHARDS = {
   fencing: list("two-nodes fence-races drill readiness rooms cluster-stop many-nodes"),
   simulations: list("all-seeds more-simulation matrix layouts"),
   stress: list("disturbances long-disturbances year chaos-notify endurance local-liveness"),
-  pacemaker: list("twin takeover takeover-pcs"),
+  pacemaker: list("fresh-cibs twin takeover takeover-pcs"),
   workloads: list("unit-resources databases watches resources agents harmless-commands"),
   replication: list("database-steps"),
   guests: list("guests"),

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { countSeeds, countVitest } from "./counts.mjs";
+import { countComparedCibs, countSeeds, countVitest } from "./counts.mjs";
 import { runSuites } from "./run-suites.mjs";
 import { summary } from "./summary.mjs";
 
@@ -28,6 +28,15 @@ test("the closing line counts the passed tests of a suite that failed", async ()
       suite("lint", {}),
     ),
   ).toEqual({ hasPassed: false, closing: "9040 passed, 1 failed, 3 skipped" });
+});
+
+test("a random CIB that differs deliberately counts as passed", async () => {
+  const prints =
+    "differential: 190 equal, 7 differ deliberately, 1 with a cyclic graph, 2 otherwise";
+  expect(await run(suite("fresh-cibs", { prints, code: 1, count: countComparedCibs }))).toEqual({
+    hasPassed: false,
+    closing: "197 passed, 2 failed, 1 skipped",
+  });
 });
 
 test("the runs of vitest in one suite are added up", async () => {

@@ -1,7 +1,7 @@
 // The catalogue of test suites. Every test file belongs to a suite, which suites.test.ts checks.
 import { globSync } from "node:fs";
 import { fail, projectDir } from "../setup.mjs";
-import { countSeeds, countVerdict, countVitest, countCases } from "./counts.mjs";
+import { countSeeds, countVerdict, countVitest, countCases, countComparedCibs } from "./counts.mjs";
 import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
 
 /**
@@ -356,6 +356,14 @@ const SYSTEM = [
   machines("takeover-pcs", "from two nodes of Pacemaker 2.1, and back", 240, [
     "systemd/takeover/pcs-pair",
   ]),
+  {
+    name: "fresh-cibs",
+    summary: "200 new random CIBs against crm_simulate",
+    seconds: 50,
+    command: () => program("libs/scheduler/conformance/fresh-seeds.ts"),
+    isLowPriority: true,
+    count: countComparedCibs,
+  },
   {
     name: "twin",
     summary: "all scenarios against Pacemaker's recordings",
