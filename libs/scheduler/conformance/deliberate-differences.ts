@@ -41,6 +41,14 @@ const SUBJECTS: Readonly<Record<DeliberateRule, (evidence: Evidence) => readonly
     interleaved(cib)
       .filter((whole) => constraintsOf(cib, whole, "rsc_order", "rsc_colocation").length > 0)
       .flatMap(primitiveIds),
+  "migration-spares": ({ cib }) =>
+    valuesOf(cib, "multiple-active").some((value) => value === "block" || value === "stop_only")
+      ? elements(cib, "lrm_resource")
+          .filter((history) =>
+            children(history).some((result) => result.attributes["operation"] === "migrate_to"),
+          )
+          .map(idOf)
+      : [],
   "remote-without-quorum": remoteNodesFencedWithoutQuorum,
   "unexpected-only": ({ cib, pacemaker }) =>
     valuesOf(cib, "multiple-active").includes("stop_unexpected")

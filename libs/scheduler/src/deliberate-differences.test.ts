@@ -23,6 +23,7 @@ const CASES = [
     causes: ["interleaved-apart", "interleaved-node-max"],
   },
   { name: "interleaved-unpaired" },
+  { name: "migration-spares" },
   { name: "remote-without-quorum" },
   { name: "unexpected-only", cib: "pacemaker-regressions/active-twice-and-wanted-elsewhere" },
 ].map(({ name, cib = `deliberate-differences/${name}`, causes = [name] }) => ({

@@ -34,6 +34,9 @@ interface Draft {
 /** Placeholder for the DC's id in simulated transition keys. */
 const SIMULATED = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
 
+/** Deeper than any member, so that a clone's own actions come last. */
+const CLONE_DEPTH = 3;
+
 /** Tasks whose results are not recorded in the history. */
 const WITHOUT_HISTORY: ReadonlySet<string> = new Set([
   "delete",
@@ -140,13 +143,14 @@ function newestFirst(actions: readonly Action[]): readonly Action[] {
 }
 
 /**
- * Moves the actions of clones and groups before those of their members. The graph lists members
- * first.
+ * Moves the actions of groups before those of their members, and leaves those of clones last, as in
+ * Pacemaker's graph. Our graph lists members first.
  */
 function parentsFirst(cib: Cib, actions: readonly Action[]): readonly Action[] {
   const places = new Map<string, { readonly top: string; readonly depth: number }>();
   const note = (element: XmlElement, top: string, depth: number): void => {
-    places.set(element.attributes["id"] ?? "", { top, depth });
+    const isClone = element.name === "clone" || element.name === "master";
+    places.set(element.attributes["id"] ?? "", { top, depth: isClone ? CLONE_DEPTH : depth });
     for (const part of element.children)
       if (part.name === "group" || part.name === "primitive") note(part, top, depth + 1);
   };

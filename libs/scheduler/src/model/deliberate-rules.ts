@@ -11,6 +11,7 @@ export const DELIBERATE_RULES = [
   "interleaved-apart",
   "interleaved-node-max",
   "interleaved-unpaired",
+  "migration-spares",
   "remote-without-quorum",
   "unexpected-only",
 ] as const;

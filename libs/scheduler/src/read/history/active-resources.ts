@@ -1,5 +1,6 @@
 /** Records that a resource is active on a node (see libs/scheduler/rules/1-state.md F11). */
 import type { Cluster } from "../../model/cluster.ts";
+import { applies } from "../../model/deliberate-rules.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
 import { requiresFencing } from "../../model/resource.ts";
 import { INFINITY } from "../../model/score.ts";
@@ -26,7 +27,10 @@ export function addActive(cluster: Cluster, resource: Resource, node: Node): voi
     return;
   }
   // Pacemaker applies `multiple-active` to the two ends of a healthy migration too
-  const isMigrating = resource.partialMigration !== null && resource.runningOn.length === 2;
+  const isMigrating =
+    resource.partialMigration !== null &&
+    resource.runningOn.length === 2 &&
+    applies("migration-spares");
   if (resource.kind === "primitive" && isMultiplyActive(resource) && !isMigrating)
     reactToMultiple(cluster, resource);
   if (resource.parent !== null) addActive(cluster, resource.parent, node);
