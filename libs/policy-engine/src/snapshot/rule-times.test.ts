@@ -28,7 +28,7 @@ test.each([
   const graph = { actions: [], batchLimit: 0, recheckAtMs: null };
   schedulerTrigger.onDecision(1, { graph, assignments: [], actions: [], warnings: [] });
   schedulerTrigger.tick({ nowMs: 1, wallMs: dueMs - 1 });
-  expect(schedulerTrigger.wanted).toBeNull();
+  expect(schedulerTrigger.reason).toBeNull();
   schedulerTrigger.tick({ nowMs: 2, wallMs: dueMs });
-  expect(schedulerTrigger.wanted).toBe("a time-based rule is due");
+  expect(schedulerTrigger.reason).toBe("a time-based rule is due");
 });

@@ -66,7 +66,7 @@ interface Harness {
   ended(order: string, rc?: number): string;
 }
 
-function harness(want = (_why: string): void => {}): Harness {
+function harness(requestDecision = (_why: string): void => {}): Harness {
   const ordered = new Map<string, OperationResult["operation"]>();
   let output: string[] = [];
   const replica = known();
@@ -79,7 +79,8 @@ function harness(want = (_why: string): void => {}): Harness {
       emit(effect) {
         if (effect.kind === "propose") applyCommand(replica, replica.applied + 1, effect.command);
       },
-      want,
+      requestDecision,
+      requestConfirmation: () => {},
       leave: () => {},
       command(node, _tag, body) {
         if (body.kind !== "execute") return;

@@ -20,7 +20,8 @@ test("a monitor that the executor has delayed is sent again by the next decision
     replica: createReplica(["a"], parsed.value.cib),
     ports: {
       emit: () => {},
-      want: () => {},
+      requestDecision: () => {},
+      requestConfirmation: () => {},
       command: (_node, tag) => void tags.push(tag),
       leave: () => {},
     },
@@ -66,7 +67,8 @@ test("a cancellation that is committed after its transition causes a new decisio
     replica: createReplica(["a"], emptyCib()),
     ports: {
       emit: () => {},
-      want: (why) => void wanted.push(why),
+      requestDecision: (why) => void wanted.push(why),
+      requestConfirmation: () => {},
       command: () => {},
       leave: () => {},
     },
@@ -100,7 +102,12 @@ test.each([
       session: "s",
       nodeActionLimit: 9,
       replica: createReplica(["a"], parsed.value.cib),
-      ports: { emit: ignore, want: (why) => void wanted.push(why), command: ignore, leave: ignore },
+      ports: {
+        emit: ignore,
+        requestDecision: (why) => void wanted.push(why),
+        command: ignore,
+        leave: ignore,
+      },
     });
     const operation = { resource: "r", task: "monitor", intervalMs: 1_000, targetRc: 0, meta: {} };
     const result = { operation, status: "done", rc: 0, exitReason: "" } as OperationResult;
