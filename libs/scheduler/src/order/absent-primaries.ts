@@ -147,7 +147,7 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
   return isOrdered ? [...corrections, ...members] : corrections;
 }
 
-/** The blocked members of a cloned group do not stop a colocated dependent that already runs. */
+/** The blocked members of a cloned group neither stop a colocated dependent, nor block its start. */
 function hasUnblockedDependent(clone: Resource): boolean {
   if (clone.children[0]?.kind !== "group") return false;
   return asPrimary(clone)
@@ -155,7 +155,7 @@ function hasUnblockedDependent(clone: Resource): boolean {
       (colocation) => isMandatoryOnNode(colocation) && colocation.dependentRole !== "Promoted",
     )
     .flatMap(({ dependent }) => leavesOf(dependent))
-    .some((leaf) => mayChange(leaf) && leaf.runningOn.length > 0 && willRun(leaf));
+    .some((leaf) => mayChange(leaf) && willRun(leaf));
 }
 
 /** An order does not place an interleaved clone, so `clone-max` may put it where it cannot start. */
