@@ -57,7 +57,7 @@ export function asScheduled(replica: Replica): Replica {
 }
 
 /** Returns a text that changes whenever the status changes the result of `withDeleted`. */
-export function deletionProgress(replica: DeletionState): string {
+function deletionProgress(replica: DeletionState): string {
   return replica.deletions
     .flatMap(({ primitives }) => primitives)
     .map((one) => [one.id, isStopping(replica, one), ...nodesOf(replica, one)].join(" "))

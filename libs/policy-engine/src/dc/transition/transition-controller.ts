@@ -342,8 +342,7 @@ export class TransitionController {
     if (doubt !== null) this.#decideAgain(doubt, time);
     const corrected = this.#run?.end === null ? awaitingProbes(this.#corrected, this.#run) : null;
     if (corrected !== null) this.#decideAgain(`the history of ${corrected} was deleted`, time);
-    if (this.#deletions.outdatesPlan(run?.end === null))
-      ports.requestDecision("a deleted resource stopped");
+    if (this.#deletions.outdatesPlan()) ports.requestDecision("a deleted resource stopped");
     if (run !== null && run.end !== null) this.#finish(run, run.end, time);
     if (this.#series.takeDue(time.nowMs)) ports.requestConfirmation();
   }
