@@ -41,6 +41,7 @@ test.each([
 test("a plan that has a cause of its own is run, even if it repeats the last one", () => {
   const series = new PlanSeries();
   series.confirm(graphOf("stop start").actions, 0);
+  series.onInput();
   expect(series.onPlan(graphOf("stop start"), REQUESTED)).toBe(true);
   expect(series.takeDue(0)).toBe(false);
 });

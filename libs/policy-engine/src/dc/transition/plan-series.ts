@@ -51,11 +51,19 @@ export class PlanSeries {
       this.#interrupted.set(`${step.task} ${placeKey(step)}`, step);
   }
 
-  /** Call with a complete transition's actions, or with those that the interlock has left undone. */
+  /**
+   * Call with a complete transition's actions, with those that the interlock has left undone, or
+   * with none when an operation has outlasted its transition.
+   */
   confirm(actions: readonly Action[], nowMs: MonotonicMs): void {
     const pauseMs = PAUSE.minMs * 2 ** (this.#length - UNPAUSED_PLANS_MAX);
     this.#previous = actions;
     this.#dueAtMs = nowMs + (this.isEndless ? Math.min(pauseMs, PAUSE.maxMs) : 0);
+  }
+
+  /** Call before every scheduler run, since any decision serves as the confirming one. */
+  onInput(): void {
+    this.#dueAtMs = Infinity;
   }
 
   /** Returns true once, when the confirming decision is due. */
@@ -68,7 +76,6 @@ export class PlanSeries {
   /** Call for every plan. Returns false if it has no new operation, and so is not carried out. */
   onPlan(graph: Graph, { isConfirmation, isBusy, cycling = [] }: PlanContext): boolean {
     const isNew = hasNewOperations(graph, isConfirmation ? this.#previous : []);
-    this.#dueAtMs = Infinity;
     this.#isConfirming = isConfirmation;
     if (isNew) this.#length += Number(isConfirmation);
     else if (!isBusy) this.#endSeries(cycling);

@@ -225,6 +225,7 @@ export class TransitionController {
     this.#asked = true;
     this.#ended = [];
     this.#deletions.onInput();
+    this.#series.onInput();
     this.#settlement.onInput();
     return withPending(this.#interlock.nextInput(silent, wallMs), this.#leftover, wallMs);
   }
@@ -344,7 +345,8 @@ export class TransitionController {
     if (corrected !== null) this.#decideAgain(`the history of ${corrected} was deleted`, time);
     if (this.#deletions.outdatesPlan()) ports.requestDecision("a deleted resource stopped");
     if (run !== null && run.end !== null) this.#finish(run, run.end, time);
-    if (this.#series.takeDue(time.nowMs)) ports.requestConfirmation();
+    if (this.#run === null && !this.#asked && this.#series.takeDue(time.nowMs))
+      ports.requestConfirmation();
   }
 
   #finish({ graph, unfinished }: TransitionRun, end: RunEnd, time: Time): void {
@@ -436,7 +438,7 @@ export class TransitionController {
     // The scheduler cancels monitors in maintenance mode, but only those that have a result
     if (open.operation.intervalMs > 0 && mayBeInMaintenance(replica.cib, node))
       return requestDecision(`${what} began in maintenance mode`);
-    if (!decidesState(open.operation)) return;
+    if (!decidesState(open.operation)) return this.#series.confirm([], time.nowMs);
     if (this.#asked && result.status !== "cancelled") this.#ended.push(open);
     else requestDecision(`${what} ended`);
   }
