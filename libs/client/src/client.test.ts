@@ -243,8 +243,8 @@ describe("calls", () => {
       version: { adminEpoch: 1, epoch: 3, numUpdates: 0 },
     });
     expect(seen).toStrictEqual([
-      { section: 1, latest: false },
-      { section: 7, latest: false },
+      { section: 1, latest: false, withFacts: null },
+      { section: 7, latest: false, withFacts: null },
       { operation, by: "root@node1" },
     ]);
     expect(await client.cibVerify("<cib>")).toStrictEqual([
