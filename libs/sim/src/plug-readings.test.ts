@@ -4,6 +4,7 @@ import { describe, expect, test } from "vitest";
 import { conditionsOn } from "./checks/conditions.ts";
 import {
   AFTER_LAG_MS,
+  HANG,
   type PlugOptions,
   PlugStage,
   hangBehindOnlyOutlet,
@@ -12,6 +13,7 @@ import {
 import { Stage } from "./directed/stage.ts";
 import { groupsOn } from "./faults/two-node-script.ts";
 import { type DevicePlan, type Layout, devicePlan } from "./world/fence-device-wiring.ts";
+import { SlowBmc } from "./world/slow-bmc.ts";
 import { QUICK_TIMING } from "./world/timing.ts";
 
 const TWO_NODES = { nodes: 2, twoNodes: true };
@@ -121,4 +123,27 @@ test("a node that loses power before its plug is read waits for a confirmation",
   expect(JSON.stringify(dc.engine!.replica.fences)).toContain("since it was mapped");
   stage.send(dc, (about) => ({ kind: "fenceConfirmed", target: "n1", by: "root", ...about }));
   stage.await("g0 does not move", 5_000, hasMoved);
+});
+
+test("after a power cycle by hand, a plug's first reading may show the earlier boot", () => {
+  const stage = new Stage({}, ({ power }) => power.fail("pdu", "login"));
+  const { world } = stage;
+  const victim = stage.node("n1");
+  const lagMs = 20_000;
+  world.power.slowDown(new SlowBmc("lags", lagMs));
+  const offAtMs = world.queue.nowMs;
+  world.power.unplug("n1");
+  victim.powerOff();
+  stage.run(8_000);
+  victim.powerOn();
+  stage.await("n1 is not back", 5_000, () => groupsOn(victim) > 0);
+  world.power.heal("pdu");
+  world.run(offAtMs + lagMs);
+  expect(stage.dc.engine!.replica.plugs.get("n1")).toMatchObject([{ isOn: true, isEarly: true }]);
+  victim.pause(HANG);
+  stage.await(
+    "g0 does not move",
+    60_000,
+    () => groupsOn(stage.node("n2")) + groupsOn(stage.node("n3")) > 0,
+  );
 });

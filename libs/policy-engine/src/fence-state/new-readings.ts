@@ -23,7 +23,7 @@ export interface PlugStatus {
 export function mappedPlugs(replica: Replica, node: NodeName): readonly PowerPlug[] {
   const devices = allFenceDevices(replica.cib.root).filter((device) => mayFence(device, node));
   const plugs = powerPlugs(replica, node, devices);
-  return plugs.filter((one, at) => plugs.findIndex(({ plug }) => plug === one.plug) === at);
+  return plugs.filter((first, at) => plugs.findIndex(({ plug }) => plug === first.plug) === at);
 }
 
 /** Returns the entries that differ from the table. */
@@ -55,11 +55,11 @@ function onReading(replica: Replica, status: PlugStatus, powerPlug: PowerPlug): 
 
 /** After a power cycle by hand, a lagging device shows the earlier boot's "on", and then "off". */
 function mayBeOldOn(
-  { fences }: Replica,
+  { fences, notes }: Replica,
   { node, bootId }: PlugStatus,
   { device, reading: old }: PowerPlug,
 ): boolean {
-  if (old === undefined) return false;
+  if (old === undefined) return notes.rebooted.has(node);
   if (old.bootId === bootId) return old.isOn && old.isEarly;
   return !fences.some(
     (fence) =>

@@ -246,6 +246,7 @@ function admitNode(
   if (newLife && record.condition !== "left") noteLostCopies(replica, node);
   // The DC admits a new boot only if it proves that the previous boot's resources have stopped
   if (newLife && record.bootId !== null) releaseNode(replica, node);
+  if (newLife) replica.notes.rebooted[record.bootId === null ? "delete" : "add"](node);
   replica.cib = changeNodeState(replica.cib, node, (state) =>
     setNodeStatus(
       newLife ? withLocksOf(state, clearHistory(state), replica.featureLevel) : state,

@@ -100,6 +100,8 @@ export interface LedgerNotes {
   readonly failedMigrations: Map<ResourceId, FailedMigration>;
   /** The node of each primitive. See lost-copies.ts. */
   readonly lostCopies: Map<ResourceId, NodeName>;
+  /** The nodes whose current boot is not the first that the cluster has admitted. */
+  readonly rebooted: Set<NodeName>;
 }
 
 type Entries<V> = readonly (readonly [string, V])[];
@@ -119,6 +121,7 @@ export interface StoredNotes {
   readonly lastRoles: Entries<LastRoles>;
   readonly failedMigrations: Entries<FailedMigration>;
   readonly lostCopies: Entries<NodeName>;
+  readonly rebooted: readonly NodeName[];
 }
 
 export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
@@ -138,6 +141,7 @@ export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
     lastRoles: new Map(stored.lastRoles),
     failedMigrations: new Map(stored.failedMigrations),
     lostCopies: new Map(stored.lostCopies),
+    rebooted: new Set(stored.rebooted),
   };
 }
 
@@ -154,6 +158,7 @@ export function storedNotes({
   lastRoles,
   failedMigrations,
   lostCopies,
+  rebooted,
 }: LedgerNotes): StoredNotes {
   return {
     formerOrders,
@@ -169,5 +174,6 @@ export function storedNotes({
     lastRoles: [...lastRoles],
     failedMigrations: [...failedMigrations],
     lostCopies: [...lostCopies],
+    rebooted: [...rebooted],
   };
 }

@@ -4,13 +4,19 @@ import { groupsOn } from "../faults/two-node-script.ts";
 import type { WorldOptions } from "../world.ts";
 import { type Layout, devicePlan } from "../world/fence-device-wiring.ts";
 import { SlowBmc } from "../world/slow-bmc.ts";
+import type { SimNode } from "../sim-node.ts";
 import { Stage } from "./stage.ts";
 
 export type PlugOptions = Partial<WorldOptions> & { readonly layout?: Layout };
 
 /** Longer than the lag that the cluster allows for. */
 export const AFTER_LAG_MS = 90_000;
-const HANG = { lastsMs: 500_000, stopsClock: false, buffered: 0, readsFirst: true };
+export const HANG: Parameters<SimNode["pause"]>[0] = {
+  lastsMs: 500_000,
+  stopsClock: false,
+  buffered: 0,
+  readsFirst: true,
+};
 
 export class PlugStage extends Stage {
   /** The outlets of n1 on the `unused` devices are off, and feed nothing. */
