@@ -1067,6 +1067,12 @@ export const OF_NODE = {
     hasOwnEvents: true,
     legacy: "none",
   },
+  "node-unresponsive": {
+    summary: "{node} does not answer the DC, so its resources may be down",
+    remedy: "Bring it back, or power it off and run `{command}`",
+    command: "quorate fence confirm {node}",
+    legacy: "none",
+  },
   unsettled: {
     summary: "{node}: the cluster does not settle, because each transition leads to another one",
     remedy: "Find the repeated actions, and correct their resources' constraints: {command}",

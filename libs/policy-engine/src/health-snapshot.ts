@@ -43,6 +43,9 @@ import { pauseText, waitingRestarts } from "./resource-state/restart-pause.ts";
 import { isClusterStopped } from "./node-state/stopped-cluster.ts";
 import { unmonitoredServices } from "./resource-state/unmonitored-services.ts";
 
+/** A shorter silence is a pause or the restart of a service, which usually ends by itself. */
+const UNRESPONSIVE_MS = 15_000;
+
 export interface NodeSnapshot {
   readonly engine: Engine;
   readonly node: NodeName;
@@ -89,6 +92,12 @@ export function* nodeFindings({ engine, node, machine, stalls }: NodeSnapshot): 
   yield* keyFindings(engine.report);
   if (engine.outdatedWhy !== "") yield finding("outdated-release", { cause: engine.outdatedWhy });
   if (engine.raftStatus.role === "leader") yield* lostFencingFindings(engine.replica);
+  // An announced pause is intended, and a stalled disk has a condition of its own
+  for (const { node: peer, silentMs, hold } of engine.raftStatus.role === "leader"
+    ? engine.suspects
+    : [])
+    if (silentMs >= UNRESPONSIVE_MS && hold !== "announcement" && hold !== "disk")
+      yield finding("node-unresponsive", { node: peer });
   if (engine.isDcUndecided) yield finding("scheduler", { node });
   const { isEndless, cycling } = engine.dcSeries;
   if (cycling.length > 0) yield finding("unsettled/cycle", { node, names: namesText(cycling) });

@@ -1,6 +1,7 @@
 /** Only requests excuse an outage, and only the work that a service waits for delays its alarm. */
 import { expect, test } from "vitest";
 import { conditionsOn } from "./checks/conditions.ts";
+import { HANG } from "./directed/plug-scenarios.ts";
 import { group, order, prefer, primitive } from "./directed/scripted-cib.ts";
 import { ScriptedSite, type ScriptedSiteOptions } from "./directed/scripted-site.ts";
 
@@ -100,4 +101,16 @@ test.each(["migrate_to", "migrate_from"])("a new target during %s raises no alar
   site.run(20_000);
   const problems = site.world.recipients.received.flatMap(({ event }) => event.data.problem ?? []);
   expect([site.on("vm"), problems]).toEqual([["n1"], []]);
+});
+
+test("no node says OK while the cluster waits long for a member", () => {
+  const site = started({ resources: primitive("app"), properties: { "pause-tolerance": "60s" } });
+  const [victim, other] = site.nodes.filter((node) => node !== site.dc);
+  const warned = () => conditionsOn(other).filter(({ kind }) => kind === "node-unresponsive");
+  victim.pause({ ...HANG, lastsMs: 40_000 });
+  site.run(10_000);
+  expect(warned()).toEqual([]);
+  site.run(15_000);
+  expect(warned()).toMatchObject([{ severity: "warning", node: victim.name }]);
+  site.need("the end of the warning", () => warned().length === 0, 60_000, 1_000);
 });
