@@ -6,7 +6,8 @@ import { readText } from "./project-files.ts";
 test("the interlock's page has every state of a copy, with its rules", () => {
   const rows = Object.entries(COPY_RULES).map(([state, rule]) => {
     const { about, counts, serves, resolvedBy, failedStop } = rule;
-    return `| ${[`\`${state}\``, about, counts, serves, resolvedBy ?? "", failedStop].join(" | ")} |\n`;
+    const cells = [`\`${state}\``, about, counts, serves, resolvedBy ?? "", failedStop];
+    return `| ${cells.join(" | ")} |\n`;
   });
   expect(readText("docs/internals/interlock.md")).toContain(`|---|\n${rows.join("")}\n`);
 });

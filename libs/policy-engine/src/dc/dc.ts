@@ -266,7 +266,7 @@ export class Dc {
     return this.#leading?.schedulerTrigger.hasFailed === true;
   }
 
-  /** True if this node is the DC, and has no work, no decision due and no change that it dampens. */
+  /** True if this node is the DC, and has no work, due decision or dampened change. */
   get isIdle(): boolean {
     const leading = this.#leading;
     return leading !== null && this.#activity(leading) === "idle" && leading.dampening.isEmpty;

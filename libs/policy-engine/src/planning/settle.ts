@@ -1,4 +1,4 @@
-/** Predicts a series of transitions: plans and simulates until a plan has no new operation. Pure. */
+/** Predicts a series of transitions: plans and simulates until nothing new is left. Pure. */
 import type { Cib } from "@quorate/cib";
 import { hasDelayedFirstRun } from "@quorate/executor";
 import type { Action, Graph } from "@quorate/transition";

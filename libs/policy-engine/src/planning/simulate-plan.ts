@@ -1,4 +1,4 @@
-/** Predicts the planner's input once a plan has been carried out, and every action has succeeded. */
+/** Predicts the planner's input once every action of a plan has succeeded. */
 import type { Cib, XmlElement } from "@quorate/cib";
 import type { WallMs } from "@quorate/core";
 import { isProbe } from "@quorate/executor";

@@ -29,7 +29,7 @@ export function hasFailedStart(cib: Cib, ids: readonly ResourceId[], node: NodeN
   return attribute(newest, "rc-code") !== "0";
 }
 
-/** Returns the entry of the last one-off operation, which may be a failure beside an older state. */
+/** Returns the newest one-off entry, which may be a failure beside an older state. */
 export function lastCallOf(history: XmlElement): XmlElement | undefined {
   const children = history.children.filter((entry) => attribute(entry, "interval") === "0");
   return newestOperation({ ...history, children });

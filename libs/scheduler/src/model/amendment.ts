@@ -1,6 +1,6 @@
 /**
- * Lets a caller overrule the state of single copies, and demand or forbid their actions. The planner
- * adds its knowledge in this way. Pacemaker has no such input, and without it nothing changes.
+ * Lets a caller overrule the state of single copies, and demand or forbid their actions. The
+ * planner adds its knowledge in this way. Pacemaker has no such input, and the default is none.
  */
 import type { NodeName, ResourceId } from "@quorate/core";
 
@@ -10,7 +10,7 @@ export interface Amendment {
    * With `ban` it may not run on the node, and with `ban-promotion` no instance of its clone is
    * promoted there. `prefer` outweighs stickiness and the usual scores, but not INFINITY.
    *
-   * `assumeStopped` and `assumeActive` overrule the copy's history; its parameters are then unknown.
+   * `assumeStopped` and `assumeActive` overrule the copy's history, including its parameters.
    * A copy that is assumed to be stopped can still get a `stop`, which affects no other resource.
    * A `recheck` is a `probe` that also precedes a restart for new parameters. `fence` has the
    * copy's node fenced.

@@ -147,7 +147,7 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
   return isOrdered ? [...corrections, ...members] : corrections;
 }
 
-/** The blocked members of a cloned group neither stop a colocated dependent, nor block its start. */
+/** A cloned group's blocked members neither stop a colocated dependent, nor block its start. */
 function hasUnblockedDependent(clone: Resource): boolean {
   if (clone.children[0]?.kind !== "group") return false;
   return asPrimary(clone)

@@ -1,7 +1,7 @@
 /**
- * Checks that an idle DC has nothing left to do: a fresh plan has only operations that the DC's last
- * plan had too, and that it has therefore held, or refused to repeat. The fresh plan has the input
- * that every node can build, apart from silent members and the series of plans. So this also
+ * Checks that an idle DC has nothing left to do. A fresh plan may have only operations of the DC's
+ * last plan, which the DC has therefore held, or refused to repeat. The fresh plan has the input
+ * that every node can build, apart from silent members and earlier interruptions. So this also
  * compares the DC's decisions with predictions.
  */
 import type { Cib } from "@quorate/cib";
@@ -26,7 +26,7 @@ export class SettledPlans {
   #checked: Cib | null = null;
   #hasLied = false;
 
-  /** Call for every decision of the DC. `delivered` differs from `planned` if the scheduler lies. */
+  /** Call for each decision of the DC. `delivered` differs from `planned` after a lie. */
   onDecision(question: Question, planned: Graph, delivered: Graph): void {
     this.#last = { ...question, operations: operationsOf(planned) };
     this.#checked = null;

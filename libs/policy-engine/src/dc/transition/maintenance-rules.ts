@@ -18,7 +18,7 @@ export class MaintenanceRules {
   /** Null before the term's first decision. */
   #unmanaged: Unmanaged | null = null;
 
-  /** Call before every scheduler run. Returns the ledger's note, with the ends that rules caused. */
+  /** Call before every scheduler run. Adds the ends that rules caused to the ledger's note. */
   rechecks(replica: Replica, wallMs: WallMs): Rechecks {
     this.#update(replica, wallMs);
     const merged = (kind: keyof Rechecks): Map<string, number> => {

@@ -14,7 +14,7 @@ const PAUSE = { minMs: 1_000, maxMs: 60_000 };
 
 export interface PlanContext {
   readonly isConfirmation: boolean;
-  /** True if operations of earlier transitions still run, so that even an empty plan is not final. */
+  /** True if operations of earlier transitions still run, so that an empty plan is not final. */
   readonly isBusy: boolean;
   /** The resources that the plan has pinned, because they would move again. */
   readonly cycling?: readonly ResourceId[] | undefined;

@@ -97,7 +97,7 @@ export class SchedulerTrigger {
     this.request("a time-based rule is due");
   }
 
-  /** True if a requested run may start now. It does not wait for a confirmation, but replaces it. */
+  /** True if a requested run may start now. It replaces a confirmation that is in progress. */
   isDue({ nowMs }: Time): boolean {
     const isFree = this.#asked === null || this.#asked.cause.isConfirmation;
     return this.isRequested && isFree && nowMs >= (this.#undecidedUntilMs ?? 0);

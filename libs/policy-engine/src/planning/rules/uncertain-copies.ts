@@ -1,6 +1,7 @@
 /**
  * The rules for the copies that snapshot/copy-facts.ts lists. None of them may cost a copy that is
- * known to run. A node is fenced only for a stop that has failed there. Source: docs/internals/interlock.md.
+ * known to run. A node is fenced only for a stop that has failed there.
+ * Source: docs/internals/interlock.md.
  */
 import { BLOCKS_META, CONFIRMS_META, RECHECK_META, isProbe } from "@quorate/executor";
 import { type Refusal, limitOf, usesOf } from "@quorate/interlock";
