@@ -91,11 +91,15 @@ function endedCopies(before: XmlElement, after: XmlElement | null): readonly Res
   return changed.map(idOf).filter((id) => !active.has(id));
 }
 
-/** A node that has left is probed in any case when it returns. */
+/**
+ * A node that has left is probed when it returns. Its own maintenance stays noted, because only
+ * such a probe precedes the stop for new parameters, and finds a copy that runs under those.
+ */
 function prune({ notes: { rechecks }, nodes, cib }: Replica, completed: number): void {
   if (rechecks.primitives.size + rechecks.nodes.size === 0) return;
   const due = { primitives: new Set<string>(), nodes: new Set<string>() };
   for (const [node, { condition }] of nodes) {
+    if (condition === "left") due.nodes.add(node);
     const state = condition === "left" ? null : nodeState(cib, node);
     for (const history of state === null ? [] : historyOf(state)) {
       if (!needsRecheck(rechecks, node, history)) continue;
