@@ -18,6 +18,7 @@ import {
   mayBeActive,
   notedPlaces,
   resourceHistory,
+  resourceIndex,
 } from "@quorate/replica";
 import { type ListedCopy, type Place, placeKey } from "./facts.ts";
 
@@ -61,6 +62,10 @@ function isOutweighed(source: CopySource, copy: Copy): boolean {
   const { resource, node, state, doubt } = copy;
   if (COPY_RULES[state].counts !== "unless outweighed") return false;
   if (!isUnconfirmed(copy) && resourceHistory(cib, node, resource) === null) return false;
+  const primitive = configuredId(resource);
+  // All copies of a deleted resource must stop, so none needs protection from an unconfirmed one
+  if (doubt === undefined && !resourceIndex({ cib, index: null }).topOf.has(primitive))
+    return false;
   const holders = holdersOf(ledger, resource).filter(
     (holder) => holder.resource === resource && holder.callId !== undefined,
   );
@@ -71,7 +76,6 @@ function isOutweighed(source: CopySource, copy: Copy): boolean {
       certaintyOf(copyAt(source, holder)) > certaintyOf(copy),
   );
   if (rivals.length === 0) return false;
-  const primitive = configuredId(resource);
   if (doubt?.isUnexpected === true || primitive !== resource) return true;
   const limit = (role: Role): number => limitOf(configurationOf(cib.root), primitive, role).total;
   const wasPromoted = holders.some((holder) => holder.node === node && holder.role === "promoted");
