@@ -266,10 +266,11 @@ export class Dc {
     return this.#leading?.schedulerTrigger.hasFailed === true;
   }
 
-  /** True if this node is the DC, and has no work, due decision or dampened change. */
+  /** True if this node is the DC, has no work or due decision, and no timer alters its input. */
   get isIdle(): boolean {
     const leading = this.#leading;
-    return leading !== null && this.#activity(leading) === "idle" && leading.dampening.isEmpty;
+    if (leading === null || this.#activity(leading) !== "idle") return false;
+    return leading.dampening.isEmpty && leading.failureDates.isEmpty;
   }
 
   get series(): TransitionController["series"] {

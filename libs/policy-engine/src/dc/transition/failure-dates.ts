@@ -20,6 +20,11 @@ export class FailureDates {
   /** The wall time minus the monotonic time at the last correction; null if nothing had failed. */
   #offsetMs: number | null = null;
 
+  /** True if the last input needed no correction. */
+  get isEmpty(): boolean {
+    return this.#noticedAtMs.size === 0;
+  }
+
   /** True if the wall clock was set back since the scheduler was last given a failure. */
   isClockSetBack({ nowMs, wallMs }: Time): boolean {
     return this.#offsetMs !== null && wallMs - nowMs < this.#offsetMs - SKEW_MS_MAX;

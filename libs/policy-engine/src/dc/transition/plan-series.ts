@@ -52,8 +52,8 @@ export class PlanSeries {
   }
 
   /**
-   * Call with a complete transition's actions, with those that the interlock has left undone, or
-   * with none when an operation has outlasted its transition.
+   * Call with the actions of a transition that has done all that the interlock allows, or with none
+   * when an operation has outlasted its transition.
    */
   confirm(actions: readonly Action[], nowMs: MonotonicMs): void {
     const pauseMs = PAUSE.minMs * 2 ** (this.#length - UNPAUSED_PLANS_MAX);

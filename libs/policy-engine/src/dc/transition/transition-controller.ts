@@ -344,12 +344,12 @@ export class TransitionController {
     const corrected = this.#run?.end === null ? awaitingProbes(this.#corrected, this.#run) : null;
     if (corrected !== null) this.#decideAgain(`the history of ${corrected} was deleted`, time);
     if (this.#deletions.outdatesPlan()) ports.requestDecision("a deleted resource stopped");
-    if (run !== null && run.end !== null) this.#finish(run, run.end, time);
+    if (run !== null && run.end !== null) this.#finish(run.graph, run.end, time);
     if (this.#run === null && !this.#asked && this.#series.takeDue(time.nowMs))
       ports.requestConfirmation();
   }
 
-  #finish({ graph, unfinished }: TransitionRun, end: RunEnd, time: Time): void {
+  #finish(graph: Graph, end: RunEnd, time: Time): void {
     const { outcome, detail, hasCycle = false } = end;
     const isRepeated = outcome === "failed" && detail === this.#lastFailure;
     this.#lastFailure = outcome === "failed" ? detail : null;
@@ -358,8 +358,7 @@ export class TransitionController {
     // The same input would give the same cycle, at once and without end
     if (outcome === "failed" && !(isRepeated && hasCycle))
       this.#options.ports.requestDecision(detail);
-    if (outcome !== "failed")
-      this.#series.confirm(outcome === "complete" ? graph.actions : unfinished, time.nowMs);
+    if (outcome !== "failed") this.#series.confirm(graph.actions, time.nowMs);
   }
 
   /**
