@@ -82,8 +82,7 @@ export function simulatedReplica(
   const apply = (commandOf: (about: CommandHeader) => Command): void => {
     index += 1;
     const command = commandOf({ atMs: nowMs, requestId: `dry-run/${index}` });
-    // Simulated actions change only the history
-    seedLedger(replica);
+    followHistory(replica);
     const { error } = applyCommand(replica, index, command);
     if (error !== null) throw new QuorateError(error.code as QuorateErrorCode, error.message);
     if (!sparesUsers) return;
@@ -102,7 +101,7 @@ export function simulatedReplica(
     };
     const nextInput = ({ root }: Cib): Cib => {
       replica.cib = makeCib(withSection(root, configurationOf(replica.cib.root)));
-      if (replica.deletions.length > 0) seedLedger(replica);
+      if (replica.deletions.length > 0) followHistory(replica);
       updateDeletions(replica);
       return input();
     };
@@ -143,6 +142,12 @@ export function simulatedReplica(
     ...holds.map(({ text }) => text),
   ];
   return { replica, decisions, holdWarnings, apply, settle };
+}
+
+/** Simulated actions change only the history, and none is in progress on any node. */
+function followHistory(replica: Replica): void {
+  seedLedger(replica);
+  for (const node of replica.nodes.keys()) replica.ledger.covered.add(node);
 }
 
 /** Also omits the plan that ends the series, unless it is the only one. */
