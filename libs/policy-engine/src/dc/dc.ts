@@ -269,8 +269,10 @@ export class Dc {
   /** True if this node is the DC, has no work or due decision, and no timer alters its input. */
   get isIdle(): boolean {
     const leading = this.#leading;
-    if (leading === null || this.#activity(leading) !== "idle") return false;
-    return leading.dampening.isEmpty && leading.failureDates.isEmpty;
+    const { running, series, hasDisputes } = this.#transitions;
+    if (leading === null || running || this.#activity(leading) !== "idle") return false;
+    const { dampening, failureDates } = leading;
+    return dampening.isEmpty && failureDates.isEmpty && !hasDisputes && !series.isEndless;
   }
 
   get series(): TransitionController["series"] {

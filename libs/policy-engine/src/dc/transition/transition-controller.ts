@@ -134,6 +134,10 @@ export class TransitionController {
     return this.#interlock.refusals;
   }
 
+  get hasDisputes(): boolean {
+    return this.#interlock.passContext.probes.disputed.length > 0;
+  }
+
   get series(): Pick<PlanSeries, "isEndless" | "cycling" | "interrupted"> {
     return this.#series;
   }
