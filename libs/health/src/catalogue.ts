@@ -1076,14 +1076,14 @@ export const OF_NODE = {
   unsettled: {
     summary: "{node}: the cluster does not settle, because each transition leads to another one",
     remedy: "Find the repeated actions, and correct their resources' constraints: {command}",
-    command: "quorate history",
+    command: "quorate history list",
     legacy: "none",
   },
   "unsettled/cycle": {
     summary:
       "{names} would move back and forth for ever, and may move at any change of the cluster",
     remedy: "Remove the constraint that contradicts the others. To see the moves, run: {command}",
-    command: "quorate history",
+    command: "quorate history list",
     accept: "possible",
     legacy: "none",
   },
