@@ -4,6 +4,7 @@ use strict;
 
 our $OCF_ERR_GENERIC;
 
+my $OCF_MAY_BE_RUNNING = 202;
 my $RELEASE_MS_MAX = 3_000;
 my $PAUSE_MS = 5;
 my $EBUSY = 16;
@@ -81,7 +82,16 @@ sub becomes_false {
 
 sub report_holder {
     my ($disk, $holder) = @_;
-    finish($OCF_ERR_GENERIC, "$disk->{source} is unmounted here, but $holder still has it mounted");
+    finish(held_code(), "$disk->{source} is unmounted here, but $holder still has it mounted");
+}
+
+# Returns the exit code for a disk that is in use on this node. A look ignores a plain error.
+sub held_code {
+    return is_look() ? $OCF_MAY_BE_RUNNING : $OCF_ERR_GENERIC;
+}
+
+sub is_look {
+    return is_true(manager_says('quorate_look'));
 }
 
 sub is_held {

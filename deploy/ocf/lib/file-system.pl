@@ -315,7 +315,7 @@ sub status {
         report_mount($mount);
         refuse_other_subvolume($mount);
         my ($cover) = grep { $_->{parent} == $mount->{id} } mounted_at($directory);
-        finish($OCF_ERR_GENERIC, "$cover->{source} is mounted over $mount->{source} on $directory")
+        finish(held_code(), "$cover->{source} is mounted over $mount->{source} on $directory")
             if defined $cover;
         return examine($mount);
     }
@@ -331,18 +331,18 @@ sub status {
 sub confirm_stopped {
     my ($directory) = @_;
     # A recurring monitor has failed either way, so waiting would only delay the recovery.
-    my $until_ms = manager_says('interval') ? 0 : uptime_ms() + left_ms();
+    # A look must answer quickly, and a probe that waits follows its finding.
+    my $until_ms = manager_says('interval') || is_look() ? 0 : uptime_ms() + left_ms();
     my $disk = configured_disk();
     for my $mount (recorded_disk()) {
         my ($copy) = own_copies([read_mounts()], $directory, $mount);
-        finish($OCF_ERR_GENERIC, "$copy->{source} is mounted on $copy->{directory}, not $directory")
+        finish(held_code(), "$copy->{source} is mounted on $copy->{directory}, not $directory")
             if defined $copy;
         # A later mount may be that of another node on the same kernel, after a move by hand.
         my $is_checked_below = defined $disk && $disk->{device} eq $mount->{device};
         wait_for_release($mount, $until_ms) if !($is_checked_below && is_mounted_anew($mount));
     }
-    refuse_foreign_directories($OCF_ERR_GENERIC, $directory, $until_ms,
-        recorded_disk(), $disk // ());
+    refuse_foreign_directories(held_code(), $directory, $until_ms, recorded_disk(), $disk // ());
     wait_for_unrecorded($disk, $until_ms) if defined $disk;
     record_stopped($disk && $disk->{source});
 }

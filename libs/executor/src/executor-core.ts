@@ -5,12 +5,13 @@
  *
  * See also command-admission.ts (command admission), restart-permits.ts (restarts without quorum),
  * resource-queues.ts (scheduling), resource-watches.ts (early monitors), early-recoveries.ts
- * (repeated attempts), agent-calls.ts (changed definitions) and store-records.ts (persistent
- * state). Source: decision "Authority".
+ * (repeated attempts), agent-calls.ts (changed definitions), looks.ts (calls without a history) and
+ * store-records.ts (persistent state). Source: decision "Authority".
  */
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import { OCF_EXIT } from "@quorate/ocf";
 import { isActivation, tiedActivation, withoutTies } from "./activations.ts";
+import { singleCall } from "./agent-calls.ts";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
 import { DefinitionTracker } from "./definition-tracker.ts";
 import { hasFoundOtherDisk } from "./disk-grants.ts";
@@ -18,6 +19,7 @@ import { EarlyRecoveries, type NextStep } from "./early-recoveries.ts";
 import { isDefinite, isFailure } from "./failure.ts";
 import { FlightRecords } from "./flight-records.ts";
 import { isLastingFailure } from "./lasting-failure.ts";
+import { LOOK_META, Looks } from "./looks.ts";
 import { isRecheck, withoutMarks } from "./marks.ts";
 import { Gate, type Refusal } from "./command-admission.ts";
 import { CANCELLED_BY_DC, History, changesState, isProbe, isTask } from "./history.ts";
@@ -101,6 +103,7 @@ class Core implements ExecutorCore {
   readonly #definitions: DefinitionTracker;
   readonly #permits: RestartPermits;
   readonly #queues: ResourceQueues;
+  readonly #looks: Looks;
   readonly #flights = new FlightRecords();
   readonly #recurring = new RecurringMonitors();
   readonly #watches = new ResourceWatches();
@@ -137,6 +140,11 @@ class Core implements ExecutorCore {
     this.#definitions = new DefinitionTracker(results);
     this.#permits = new RestartPermits(sameBoot ? this.#stored.permits : [], this.#history);
     this.#queues = new ResourceQueues(config.parallelMax, (run) => this.#recoveries.isPaused(run));
+    this.#looks = new Looks({
+      parallelMax: config.parallelMax,
+      emit: (effect) => this.#effects.push(effect),
+      begin: (operation) => this.#beginLook(operation),
+    });
     this.#lastCallId = Math.max(
       0,
       ...[...this.#stored.history, ...this.#stored.flights].map(({ callId }) => callId),
@@ -157,7 +165,7 @@ class Core implements ExecutorCore {
 
   get nextTickMs(): MonotonicMs {
     const isIdle = this.#queues.isEmpty() && this.#reports.isEmpty && this.#leftovers.size === 0;
-    return isIdle ? this.#recurring.nextDueMs : Number.NEGATIVE_INFINITY;
+    return isIdle && this.#looks.isIdle ? this.#recurring.nextDueMs : Number.NEGATIVE_INFINITY;
   }
 
   get isGathering(): boolean {
@@ -184,8 +192,10 @@ class Core implements ExecutorCore {
       case "withheld":
         return this.#withheld(input.callId, time);
       case "ended":
+        this.#looks.onEnded(input.callId, input.outcome, input.lingering, time.nowMs);
         return this.#ended(input, time);
       case "gone":
+        this.#looks.onGone(input.callId);
         return this.#gone(input.callId);
       case "noticed":
         return this.#noticed(input, time);
@@ -251,6 +261,9 @@ class Core implements ExecutorCore {
       case "repeatResults":
       case "stopIsolated":
         return this.#answerLocal(request, from, time);
+      case "look":
+        this.#looks.onRequest(token, request.operations, time.nowMs);
+        return null;
       case "acknowledge":
       case "close": {
         const refusal = this.#gate.check(request);
@@ -813,11 +826,33 @@ class Core implements ExecutorCore {
           time,
         );
     }
+    this.#looks.advance(this.#gate.hasQuorum(time.nowMs), time.nowMs);
     for (const operation of this.#recurring.due(time.nowMs)) {
       if (!this.#queues.hasFreeSlot(true)) return;
-      if (this.#queues.isIdle(operation.resource))
+      if (this.#queues.isIdle(operation.resource) && !this.#looks.isRunning(operation.resource))
         this.#begin(operation, { repeat: true, queueMs: 0 }, time);
     }
+  }
+
+  /** A look only reads, so a crash may leave its agent untracked. */
+  #beginLook(asked: Operation): number | null {
+    const { resource } = asked;
+    if (!this.#queues.isIdle(resource)) return null;
+    const monitors = asked.intervalMs > 0 ? this.#recurring.of(resource) : [];
+    const own = monitors.find(
+      ({ task, intervalMs }) => task === "monitor" && intervalMs === asked.intervalMs,
+    );
+    const call = withoutMarks(singleCall(own ?? asked, this.#definitions.of(resource)));
+    const callId = this.#nextCallId();
+    this.#effects.push({
+      kind: "spawn",
+      callId,
+      session: this.#incarnation,
+      authority: this.#gate.record.authority,
+      operation: { ...call, meta: { ...call.meta, [LOOK_META]: "true" } },
+      active: this.#history.isStarted(resource),
+    });
+    return callId;
   }
 
   /** A record of the run precedes its spawn, so that a crash cannot leave an untracked agent. */
@@ -826,6 +861,7 @@ class Core implements ExecutorCore {
     { repeat, queueMs }: { repeat: boolean; queueMs: number },
     time: Time,
   ): void {
+    this.#looks.yieldTo(operation, time.nowMs);
     const callId = this.#nextCallId();
     const run: Run = {
       callId,

@@ -17,6 +17,7 @@ import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./
 import type { ExecutorCore } from "./executor-core.ts";
 import { isFailure } from "./failure.ts";
 import { groupEffects } from "./group-effects.ts";
+import { isLook } from "./looks.ts";
 import type { ExecutorReply, ExecutorReport, ExecutorRequest, OperationResult } from "./types.ts";
 import type { WatchTarget } from "./watch-target.ts";
 
@@ -316,10 +317,11 @@ export class ExecutorLoop {
 }
 
 /**
- * Returns the log level for a result. Successful recurring monitors are frequent, so they use
- * debug.
+ * Returns the log level for a result. Looks and successful recurring monitors are frequent, so
+ * they use debug.
  */
 export function levelOf(result: Parameters<typeof isFailure>[0]): "warn" | "debug" | "info" {
+  if (isLook(result.operation)) return "debug";
   if (isFailure(result)) return "warn";
   return result.operation.intervalMs > 0 ? "debug" : "info";
 }

@@ -25,6 +25,7 @@ export type {
   ExecutorReport,
   ExecutorRequest,
   LocalRequest,
+  LookAnswer,
   Operation,
   OperationResult,
   RefusalReason,
@@ -56,5 +57,6 @@ export {
   hasFoundOtherDisk,
   isDiskRequest,
 } from "./disk-grants.ts";
+export { LOOK_META, LOOK_REPLY_MS, isLook } from "./looks.ts";
 export { isSameDefinition } from "./held-definitions.ts";
 export { type ResultIdentity, historyDigest } from "./history-digest.ts";

@@ -134,6 +134,12 @@ export type ExecutorRequest =
     }
   | LocalRequest
   /**
+   * Calls the monitors of these operations, and changes nothing: see looks.ts. It is never refused,
+   * but no look begins without quorum. With an interval, the resource's own recurring monitor is
+   * called if it has one.
+   */
+  | { readonly kind: "look"; readonly operations: readonly Operation[] }
+  /**
    * Prepares the node to leave the cluster cleanly: no further operation starts. The executor
    * replies once it has recorded the request on disk and no operation is running.
    */
@@ -150,7 +156,15 @@ export type RefusalReason =
   | "fenced"
   | "invalid";
 
+export interface LookAnswer extends Pick<Operation, "transitionKey" | "resource"> {
+  /** Null if the agent has timed out, was killed or could not be run. */
+  readonly rc: number | null;
+  readonly execMs: number;
+}
+
 export type ExecutorReply =
+  /** Has the looks of the request that have ended. The caller asks again for the others. */
+  | { readonly kind: "looked"; readonly answers: readonly LookAnswer[] }
   | {
       readonly kind: "claimed";
       readonly node: NodeName;

@@ -79,5 +79,6 @@ export {
   withoutFailures,
 } from "./why/cib-edits.ts";
 export type { Amendment } from "./model/amendment.ts";
+export { type CopyCheck, copyChecks, probesOnInSteps } from "./unplanned-monitors.ts";
 export { unplannedStops } from "./unplanned-stops.ts";
 export { FENCE_DUE, SYSTEM_SHUTDOWN } from "./read/nodes.ts";

@@ -127,17 +127,19 @@ function probePrimitive(cluster: Cluster, resource: Resource, node: Node): Plann
   return planProbe(cluster, resource, node);
 }
 
+/** False if `resource-discovery`, or the kind of the node, rules out a probe. */
+export function isDiscoveredOn(resource: Resource, node: Node): boolean {
+  if (isRemote(node) && isKeptOffRemotes(resource, node)) return false;
+  if (resource.container !== null && resource.remoteNode === null) return false;
+  const discovery = resource.scores.discovery(node.index);
+  const isExclusive = resource.exclusiveDiscovery || topOf(resource).exclusiveDiscovery;
+  return isExclusive ? discovery === DISCOVERY.exclusive : discovery !== DISCOVERY.never;
+}
+
 /** Returns null if the resource is never probed on the node. */
 function planProbe(cluster: Cluster, resource: Resource, node: Node): PlannedAction | null {
-  if (isRemote(node) && isKeptOffRemotes(resource, node)) return null;
-  if (resource.container !== null && resource.remoteNode === null) return null;
+  if (!isDiscoveredOn(resource, node)) return null;
   const top = topOf(resource);
-  if (
-    (resource.exclusiveDiscovery || top.exclusiveDiscovery) &&
-    resource.scores.discovery(node.index) !== DISCOVERY.exclusive
-  )
-    return null;
-  if (resource.scores.discovery(node.index) === DISCOVERY.never) return null;
   if (node.kind === "guest" && !canProbeGuest(cluster, top, node)) return null;
   const action = requestAction(cluster, { resource, task: "monitor", node, optional: false });
   action.optional = false;

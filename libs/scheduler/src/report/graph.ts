@@ -164,13 +164,15 @@ export function isKept({ first, next, flags }: Ordering): boolean {
   return true;
 }
 
-/** Describes a stop or probe that the decision does not contain. It waits for no other action. */
+/** Describes a stop or monitor that the decision does not contain. It waits for no other action. */
 export function unplannedAction(
   cluster: Cluster,
-  { resource, node, task }: { resource: Resource; node: Node; task: string },
+  call: { resource: Resource; node: Node; task: string; intervalMs?: number; targetRc?: number },
 ): Action {
-  const key = actionKey(resource, task, 0);
-  const action = blankAction(cluster, { resource, node, task, key, optional: false });
+  const { resource, node, task, intervalMs = 0, targetRc = null } = call;
+  const key = actionKey(resource, task, intervalMs);
+  const action = blankAction(cluster, { resource, node, task, key, intervalMs, optional: false });
+  action.targetRc = targetRc;
   action.reason = "a failed probe";
   return describe(cluster, action, { id: 0, after: [], notifyMeta: null });
 }

@@ -7,6 +7,7 @@ import {
   type StoredRecord,
   createExecutorCore,
   recordedAuthority,
+  isLook,
   isProbe,
   reportsReload,
 } from "@quorate/executor";
@@ -128,12 +129,16 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
       }
       const key = `${session}/${request.recordedAs ?? callId}`;
       process.after(0, () => onSpawned(callId, "1"));
+      const killAtOnce = (): void => {
+        agents.kill(operation.resource, key);
+        process.after(0, () => onEnded(TIMED_OUT, false));
+      };
       const work = world.workload?.beginAgent(node, operation) ?? null;
       if (work !== null) {
         agents.perform({ key, operation }, work, (outcome) =>
           process.do(() => onEnded(outcome, false)),
         );
-        return { kill: () => {}, mayBeLeft: () => false };
+        return { kill: isLook(operation) ? killAtOnce : () => {}, mayBeLeft: () => false };
       }
       const fault = (): number | null => world.agentFault(operation);
       agents.run({ key, operation }, fault, (rc) => {
@@ -145,12 +150,10 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
           if (!losesInput()) onEnded(canReload ? { ...outcome, reload } : outcome, false);
         });
       });
-      // Only probes and stuck monitors need the kill. Other agents soon end by themselves
+      // Only probes, looks and stuck monitors need the kill. Other agents soon end by themselves
       const stuckAtMs = world.queue.nowMs + STUCK_MS;
       const kill = (): void => {
-        if (!isProbe(operation) && world.queue.nowMs < stuckAtMs) return;
-        agents.kill(operation.resource, key);
-        process.after(0, () => onEnded(TIMED_OUT, false));
+        if (isProbe(operation) || isLook(operation) || world.queue.nowMs >= stuckAtMs) killAtOnce();
       };
       return { kill, mayBeLeft: () => false };
     },

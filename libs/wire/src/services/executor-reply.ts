@@ -74,6 +74,8 @@ function kindToProto(reply: ExecutorReply): Kind {
         $case: "accepted",
         value: { sequence: count(reply.sequence, { message: "Accepted", field: "sequence" }) },
       };
+    case "looked":
+      return { $case: "looked", value: { answers: [...reply.answers] } };
     case "refused":
       return {
         $case: "refused",
@@ -107,6 +109,10 @@ export function executorReplyFromProto(
       };
     case "accepted":
       return { kind: "accepted", sequence: known.value.sequence };
+    case "looked": {
+      const answers = known.value.answers.map((answer) => ({ ...answer, rc: answer.rc ?? null }));
+      return { kind: "looked", answers };
+    }
     case "refused": {
       const { reason, authority, session, expected, message } = known.value;
       const why = reasons.fromProto(reason, inRefused("reason"), "invalid");

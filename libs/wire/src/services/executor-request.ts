@@ -92,6 +92,8 @@ function kindToProto(request: ExecutorRequest): Kind {
       return { $case: "repeatResults", value: {} };
     case "stopIsolated":
       return { $case: "stopIsolated", value: { bootId: request.bootId } };
+    case "look":
+      return { $case: "look", value: { operations: request.operations.map(operationToProto) } };
     case "close":
       return { $case: "close", value: { head: headToProto(request) } };
   }
@@ -151,6 +153,8 @@ export function executorRequestFromProto(
       return { kind: "repeatResults" };
     case "stopIsolated":
       return { kind: "stopIsolated", bootId: known.value.bootId };
+    case "look":
+      return { kind: "look", operations: known.value.operations.map(operationFromProto) };
     case "close":
       return { kind: "close", ...headFromProto(known.value.head) };
   }

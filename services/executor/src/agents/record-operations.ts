@@ -11,6 +11,7 @@ import {
   type OperationRecord,
   hasFoundOtherDisk,
   isFailure,
+  isLook,
 } from "@quorate/executor";
 import { type Clock, type Logger, writeDurable } from "@quorate/runtime";
 import type { AgentRunner, Ended, SpawnRequest } from "./agent-run.ts";
@@ -83,6 +84,7 @@ export async function openOperationRecorder(options: RecorderOptions): Promise<O
   return {
     list: (query) => records.list(query),
     wrap: (run) => (request) => {
+      if (isLook(request.operation)) return run(request);
       const [startedAtMs, beganMs] = [clock.wallMs(), clock.nowMs()];
       const running = run(request);
       let isCancelled = false;

@@ -335,6 +335,8 @@ export class ExecutorLink {
     if (token < this.#firstToken) return { events: [], send: [] };
     this.#repliedAtMs = nowMs;
     switch (reply.kind) {
+      case "looked":
+        return { events: [], send: [] };
       case "claimed":
         return this.#onClaimed(reply, nowMs);
       case "accepted": {

@@ -1,0 +1,55 @@
+/** What the DC's looks and the patrol share. Source: docs/adr/0052-looks.md. */
+import type { NodeName, Steps, WallMs } from "@quorate/core";
+import { type Definition, type Operation, isSameDefinition } from "@quorate/executor";
+import { OCF_EXIT, meansActive } from "@quorate/ocf";
+import { type Replica, allHolders, holderDefinition } from "@quorate/replica";
+import { probesOnInSteps } from "@quorate/scheduler";
+import { operationOf } from "../io/action-to-operation.ts";
+
+/**
+ * Returns the probe of each resource that `resource-discovery` and `enable-startup-probes` permit on
+ * the node. It reads the whole configuration. Each look needs a transition key of its own.
+ */
+export function* probesForInSteps(
+  { cib }: Pick<Replica, "cib">,
+  node: NodeName,
+  wallMs: WallMs,
+): Steps<readonly Operation[]> {
+  const probes = yield* probesOnInSteps(cib, wallMs, node);
+  return probes.map((probe) => operationOf(probe, { transition: 0, session: "look" }));
+}
+
+/**
+ * True if the answer to a probe shows a copy on the node. It does not if the agent may have seen
+ * another resource that runs there.
+ */
+export function showsCopy(
+  replica: Pick<Replica, "nodes" | "ledger" | "notes">,
+  node: NodeName,
+  probe: Definition & Pick<Operation, "resource">,
+  rc: number | null,
+): boolean {
+  if (rc === null) return false;
+  const isHeld = rc === OCF_EXIT.promotedFailed || rc === OCF_EXIT.possiblyRunning;
+  return (meansActive(rc) || isHeld) && !hasTwin(replica, node, probe);
+}
+
+/** An OCF agent without parameters may tell its resources apart by their names, as Dummy does. */
+function hasTwin(
+  replica: Pick<Replica, "nodes" | "ledger" | "notes">,
+  node: NodeName,
+  probe: Definition & Pick<Operation, "resource">,
+): boolean {
+  if (probe.agent.class === "ocf" && Object.keys(probe.parameters).length === 0) return false;
+  return allHolders(replica.ledger)
+    .filter((holder) => holder.node === node && holder.resource !== probe.resource)
+    .flatMap((holder) => holderDefinition(replica, holder) ?? [])
+    .some((held) => isSameDefinition(identityOf(held), identityOf(probe)));
+}
+
+/** Only an OCF agent has parameters. The other classes may all name one unit. */
+function identityOf(definition: Definition): Definition {
+  if (definition.agent.class === "ocf") return definition;
+  const type = definition.agent.type.replace(/\.service$/, "");
+  return { agent: { class: "service", provider: null, type }, parameters: {} };
+}
