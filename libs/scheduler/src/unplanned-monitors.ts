@@ -22,8 +22,9 @@ export interface CopyCheck {
   /** The role that the history shows. */
   readonly role: "Stopped" | "Started" | "Unpromoted" | "Promoted";
   readonly hasFailed: boolean;
-  /** A probe if the copy is stopped, and otherwise a call of its recurring monitor. */
-  readonly call: () => Action;
+  readonly probe: () => Action;
+  /** Returns a call of the recurring monitor for its role. */
+  readonly monitor: () => Action;
 }
 
 /** An agent tells a probe from a recurring monitor only by its interval. */
@@ -62,7 +63,7 @@ export function* probesOnInSteps(
   applyCriteria(cluster);
   const probes = yield* mapInSteps(cluster.resources, (top) =>
     [...instancesOf(cluster, top).values()].flatMap(
-      (instances) => checkOf(cluster, instances, node)?.call() ?? [],
+      (instances) => checkOf(cluster, instances, node)?.probe() ?? [],
     ),
   );
   return probes.flat();
@@ -82,12 +83,14 @@ function checkOf(cluster: Cluster, instances: readonly Resource[], node: Node): 
   const resource = active ?? instances.find(({ assigned }) => assigned === node) ?? instances[0]!;
   if (!isDiscoveredOn(resource, node)) return null;
   const role = active === undefined ? "Stopped" : roleOf(active);
+  const call = { resource, node, task: "monitor" };
   return {
     resource: displayId(resource),
     node: node.name,
     role,
     hasFailed: active?.failed === true,
-    call: () => unplannedAction(cluster, { resource, node, ...monitorOf(resource, role) }),
+    probe: () => unplannedAction(cluster, { ...call, targetRc: RC.notRunning }),
+    monitor: () => unplannedAction(cluster, { ...call, ...monitorOf(resource, role) }),
   };
 }
 
@@ -99,15 +102,13 @@ function roleOf(active: Resource): CopyCheck["role"] {
 function monitorOf(
   { operations }: Resource,
   role: CopyCheck["role"],
-): { readonly task: string; readonly intervalMs: number; readonly targetRc: number } {
-  if (role === "Stopped") return { task: "monitor", intervalMs: 0, targetRc: RC.notRunning };
+): { readonly intervalMs: number; readonly targetRc: number } {
   const isPromoted = role === "Promoted";
   const intervals = operations
     .filter(({ name, intervalMs, enabled }) => name === "monitor" && intervalMs > 0 && enabled)
     .filter((monitor) => monitor.role !== "Stopped" && (monitor.role === "Promoted") === isPromoted)
     .map(({ intervalMs }) => intervalMs);
   return {
-    task: "monitor",
     // The most frequent monitor is the cheapest
     intervalMs: intervals.length === 0 ? INTERVAL_FALLBACK_MS : Math.min(...intervals),
     targetRc: isPromoted ? RC.runningPromoted : RC.ok,

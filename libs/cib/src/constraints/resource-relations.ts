@@ -39,6 +39,12 @@ export interface Relations {
   /** Like `mandatory`, but no tie leads through a resource outside `tops`. */
   readonly mandatoryAmong: (tops: ReadonlySet<ResourceId>) => Partition;
   readonly colocated: Partition;
+  /**
+   * Returns the primitives and groups that mandatory orders, and colocations with the score
+   * INFINITY, connect to `top`, and the clones that these name. No connection leads through
+   * a clone, so a clone's stack is only itself. One stack is always the same array.
+   */
+  readonly stackOf: (top: ResourceId) => readonly ResourceId[];
 }
 
 export interface ResourcePair {
@@ -79,6 +85,28 @@ export const relationsOf: (configuration: XmlElement) => Relations = memoized((c
     mandatory: partition(bonds),
     mandatoryAmong: (tops) => partition(bonds.map((bond) => bond.filter((id) => tops.has(id)))),
     colocated: partition(colocatedTops(configuration, links)),
+    stackOf: (top) => stacksOf(configuration)(top),
+  };
+});
+
+const stacksOf: (configuration: XmlElement) => Relations["stackOf"] = memoized((configuration) => {
+  const stacking = new Set(
+    [
+      ...ordersOf(configuration).filter(({ kind, isAnyOf }) => kind === "Mandatory" || isAnyOf),
+      ...colocationsOf(configuration).filter(({ score }) => score >= INFINITY_SCORE),
+    ].map(({ constraint }) => constraint),
+  );
+  const bonds = linksOf(configuration)
+    .filter(({ constraint }) => stacking.has(constraint))
+    .map(({ tops }) => ({ tops, singles: tops.filter((id) => isSingle(configuration, id)) }))
+    .filter(({ singles }) => singles.length > 0);
+  const setOf = partition(bonds.map(({ singles }) => singles));
+  const stacks = new Map<ResourceId, readonly ResourceId[]>();
+  for (const [first, own] of Map.groupBy(bonds, ({ singles }) => setOf(singles[0]!)))
+    stacks.set(first, [...new Set([first, ...own.flatMap(({ tops }) => tops)])]);
+  return (top) => {
+    if (!stacks.has(setOf(top))) stacks.set(top, [top]);
+    return stacks.get(setOf(top))!;
   };
 });
 

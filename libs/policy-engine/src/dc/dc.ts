@@ -8,8 +8,14 @@
  * entry is applied. `#advance` runs after every input and calls the parts in view/, transition/ and
  * fencing/. Source: docs/architecture.md; decisions "Authority" and "Recovery".
  */
-import { CLUSTER_STOP_DOCUMENT, type Cib, type DcWork } from "@quorate/cib";
-import type { LogIndex, MonotonicMs, NodeName, Time } from "@quorate/core";
+import { CLUSTER_STOP_DOCUMENT, type Cib, type DcWork, configurationOf } from "@quorate/cib";
+import {
+  LOOK_LEVEL,
+  type LogIndex,
+  type MonotonicMs,
+  type NodeName,
+  type Time,
+} from "@quorate/core";
 import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
@@ -139,6 +145,7 @@ export class Dc {
         requestConfirmation: () => this.#leading?.schedulerTrigger.requestConfirmation(),
         command: (to, tag, body, time) =>
           this.#leading?.executors.send({ node: to, tag, body }, time),
+        nextToken: () => ++this.#requestToken,
         // A leaving DC must transfer leadership first: see leadership-transfer.ts
         leave: (leaver, time) => {
           if (leaver !== node) this.#leading?.executors.close(leaver, time);
@@ -326,8 +333,12 @@ export class Dc {
     reply: { readonly node: NodeName; readonly token: number; readonly reply: ExecutorReply },
     time: Time,
   ): void {
-    this.#leading?.executors.onReply(reply, time);
-    this.#leading?.readmission.onReply(reply.node, reply.token, reply.reply, time.nowMs);
+    if (reply.reply.kind === "looked") {
+      this.#transitions.onLooked({ ...reply, answers: reply.reply.answers }, time);
+    } else {
+      this.#leading?.executors.onReply(reply, time);
+      this.#leading?.readmission.onReply(reply.node, reply.token, reply.reply, time.nowMs);
+    }
     this.#advance(time);
   }
 
@@ -391,6 +402,8 @@ export class Dc {
     const before = this.#cibBefore;
     this.#cibBefore = this.#replica.cib;
     this.#transitions.onApplied(command, time);
+    if (configurationOf(before.root) !== configurationOf(this.#replica.cib.root))
+      this.#transitions.onConfigured();
     switch (command.kind) {
       case "view":
         this.#onView(leading, index, command, time);
@@ -558,7 +571,8 @@ export class Dc {
     const transition = this.#transitions.nextTransition;
     const known = this.#transitions.schedulerInput(time, suspectMembers.unresponsive.view);
     const interrupted = schedulerTrigger.isOnlyConfirming ? this.series.interrupted : [];
-    const input = leading.dampening.asBefore(withFacts(known, { interrupted }));
+    const needsLooks = this.#replica.featureLevel >= LOOK_LEVEL;
+    const input = leading.dampening.asBefore(withFacts(known, { interrupted, needsLooks }));
     const cib = leading.failureDates.corrected(input, this.#replica.nodes.keys(), time);
     schedulerTrigger.ask({ cib, transition }, time);
   }

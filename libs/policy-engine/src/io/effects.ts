@@ -8,7 +8,29 @@ import type { Decision, ResourceState } from "@quorate/scheduler";
 import type { Command, CommandOutcome } from "@quorate/replica";
 import type { Refusal } from "@quorate/interlock";
 import type { ExecutorRequest, LocalRequest } from "@quorate/executor";
+import type { Action } from "@quorate/transition";
 import type { OperationAction } from "./action-to-operation.ts";
+
+/** How to look at one resource on one node. The DC chooses by the ledger, when it asks. */
+export interface LookCall {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  /** The call while the node has no holder. */
+  readonly probe?: Action;
+  /** The call that shows a holder's role. */
+  readonly monitor?: Action;
+  readonly isUnexpectedPrimary?: true;
+}
+
+/** The looks for which some operations of one stack wait. */
+export interface LookSet {
+  /** The stack's first top-level resource. */
+  readonly stack: ResourceId;
+  readonly calls: readonly LookCall[];
+  readonly before: readonly OperationAction[];
+  /** The stops of a planned move. In a recovery they run beside the looks. */
+  readonly beforeUnlessRecovering: readonly OperationAction[];
+}
 
 /** The part of a scheduler decision that the engine needs. The rest is only for display. */
 export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions" | "warnings"> & {
@@ -17,6 +39,7 @@ export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions"
   readonly postponed?: readonly ResourceId[];
   readonly heldProbes?: readonly OperationAction[];
   readonly cycling?: readonly ResourceId[];
+  readonly looks?: readonly LookSet[];
   /** Has at least the unmanaged resources. */
   readonly state?: { readonly resources: readonly Pick<ResourceState, "configId" | "managed">[] };
 };

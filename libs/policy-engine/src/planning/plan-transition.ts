@@ -18,11 +18,13 @@ import {
 } from "@quorate/scheduler";
 import { type Graph, withEdges } from "@quorate/transition";
 import type { OperationAction } from "../io/action-to-operation.ts";
+import type { LookSet } from "../io/effects.ts";
 import { isAtSystemShutdown } from "../node-state/leave-request.ts";
 import { factsOf, placeKey, placesOf } from "../snapshot/facts.ts";
 import { holdBack } from "./graph/hold-back.ts";
 import { orderUsersFirst } from "./graph/user-orderings.ts";
 import { heldProbes, postponedResources, withHeldBlocked } from "./held-summary.ts";
+import { planLooks } from "./plan-looks.ts";
 import { FACT_RULES, GRAPH_RULES, PLACEMENT_RULES } from "./rules/all-rules.ts";
 import { CYCLING } from "./rules/placement-cycles.ts";
 import type { Draft, Restriction, Ruling, Snapshot } from "./rules/rule.ts";
@@ -39,6 +41,8 @@ export interface Plan extends Decision {
   readonly heldProbes: readonly OperationAction[];
   /** The resources that are pinned because their placement does not settle. */
   readonly cycling: readonly ResourceId[];
+  /** Empty unless the facts ask for them. */
+  readonly looks: readonly LookSet[];
 }
 
 /** `cib` may have facts: see snapshot/scheduler-input.ts. The options are those of `schedule`. */
@@ -147,6 +151,7 @@ function planOf(draft: Draft): Plan {
     postponed: postponedResources(full, graph),
     heldProbes: heldProbes(full, graph),
     cycling: [...new Set(cycling.map(({ resource }) => resource))].sort(),
+    looks: draft.facts.needsLooks ? planLooks(graph, draft) : [],
   };
 }
 

@@ -34,17 +34,22 @@ export function showsCopy(
   return (meansActive(rc) || isHeld) && !hasTwin(replica, node, probe);
 }
 
-/** An OCF agent without parameters may tell its resources apart by their names, as Dummy does. */
+/** If no parameter names anything, an OCF agent may go by the resource's id, as Dummy does. */
 function hasTwin(
   replica: Pick<Replica, "nodes" | "ledger" | "notes">,
   node: NodeName,
   probe: Definition & Pick<Operation, "resource">,
 ): boolean {
-  if (probe.agent.class === "ocf" && Object.keys(probe.parameters).length === 0) return false;
+  if (probe.agent.class === "ocf" && !Object.values(probe.parameters).some(mayBeName)) return false;
   return allHolders(replica.ledger)
     .filter((holder) => holder.node === node && holder.resource !== probe.resource)
     .flatMap((holder) => holderDefinition(replica, holder) ?? [])
     .some((held) => isSameDefinition(identityOf(held), identityOf(probe)));
+}
+
+/** True if a parameter's value may name a device, address or service. */
+export function mayBeName(value: string): boolean {
+  return !/^(\d*|true|false|yes|no|on|off)$/i.test(value);
 }
 
 /** Only an OCF agent has parameters. The other classes may all name one unit. */

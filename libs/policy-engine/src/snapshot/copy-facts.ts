@@ -20,15 +20,29 @@ import {
   resourceHistory,
   resourceIndex,
 } from "@quorate/replica";
-import { type ListedCopy, type Place, placeKey } from "./facts.ts";
+import { type ListedCopy, type Place, placeKey, placesOf } from "./facts.ts";
 
-/** `disputed` has the holders that the DC probes because they keep an action from being sent. */
-export function listedCopies(source: CopySource, disputed: readonly Place[]): ListedCopy[] {
-  const places = new Map([...notedPlaces(source), ...disputed].map((at) => [placeKey(at), at]));
-  const disputes = new Set(disputed.map(placeKey));
-  return [...places].flatMap(
-    ([key, place]) => listed(source, copyAt(source, place), disputes.has(key)) ?? [],
-  );
+/**
+ * `disputed` has the holders that the DC probes because they keep an action from being sent, and
+ * `found` the places that it probes because of a look.
+ */
+export function listedCopies(
+  source: CopySource,
+  disputed: readonly Place[],
+  found: readonly Place[] = [],
+): ListedCopy[] {
+  const due = [...disputed, ...found];
+  const places = new Map([...notedPlaces(source), ...due].map((at) => [placeKey(at), at]));
+  const [disputes, findings] = [placesOf(due), placesOf(found)];
+  return [...places.values()].flatMap((place) => {
+    const copy = copyAt(source, place);
+    return listed(source, findings.has(place) ? asOutdated(copy) : copy, disputes.has(place)) ?? [];
+  });
+}
+
+function asOutdated(copy: Copy): Copy {
+  const isCertain = copy.state === "absent" || copy.state === "active";
+  return { ...copy, isOutdated: true, ...(isCertain && { state: "unverified" }) };
 }
 
 function listed(source: CopySource, copy: Copy, isDisputed: boolean): ListedCopy | null {

@@ -99,6 +99,8 @@ export interface LedgerFacts {
 export interface Facts extends LedgerFacts {
   /** A dry run applies its commands at this level. */
   readonly featureLevel: number;
+  /** True for a plan that the DC will carry out, if all executors answer looks. */
+  readonly needsLooks: boolean;
   readonly copies: readonly ListedCopy[];
   /** For a confirming plan: the interruptions of the earlier ones. */
   readonly interrupted: readonly Interruption[];
@@ -122,6 +124,7 @@ export const NO_LEDGER_FACTS: LedgerFacts = {
 const NO_FACTS: Facts = {
   ...NO_LEDGER_FACTS,
   featureLevel: FEATURE_LEVEL,
+  needsLooks: false,
   copies: [],
   interrupted: [],
   lostRoles: [],
@@ -143,8 +146,8 @@ export function factsOf({ root }: Cib): Facts {
 /** Replaces the given facts, and keeps the others. */
 export function withFacts(cib: Cib, facts: Partial<Facts>): Cib {
   const status = child(cib.root, "status") ?? makeElement("status", {});
-  const known = Object.entries({ ...factsOf(cib), ...facts }).filter(([, fact]) =>
-    typeof fact === "number" ? fact !== FEATURE_LEVEL : fact.length > 0,
+  const known = Object.entries({ ...factsOf(cib), ...facts }).filter(([name, fact]) =>
+    typeof fact === "object" ? fact.length > 0 : fact !== NO_FACTS[name as keyof Facts],
   );
   const text = JSON.stringify(Object.fromEntries(known));
   if (text === (status.attributes[ATTRIBUTE] ?? "{}")) return cib;

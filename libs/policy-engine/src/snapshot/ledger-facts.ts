@@ -28,6 +28,8 @@ export interface DcView {
   readonly unclaimed: readonly NodeName[];
   /** The holders whose probes the DC has made due. */
   readonly disputed?: readonly Place[];
+  /** The places that a look's finding has outdated. */
+  readonly found?: readonly Place[];
   /** Replaces the ledger's note, to which it adds the maintenances that a rule has ended. */
   readonly rechecks?: Rechecks;
 }

@@ -36,6 +36,7 @@ export function editableInput(replica: InputState, dc: DcView | null = null): Ci
   const copies = listedCopies(
     { cib: known, featureLevel, nodes, ledger, notes },
     dc?.disputed ?? [],
+    dc?.found ?? [],
   );
   const facts = { featureLevel, copies, ...ledgerFacts(replica, dc), ...roleFacts(replica) };
   return withFacts(withStoppedNodes(known, replica), facts);

@@ -10,6 +10,7 @@ import {
 } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import { type DeletedPrimitive, definitionCopier, elementOf } from "@quorate/replica";
+import { mayBeName } from "../resource-state/looks.ts";
 
 interface Identity {
   readonly agent: string;
@@ -17,8 +18,6 @@ interface Identity {
   /** The agent's type, and the parameter values that may name a device, address or service. */
   readonly names: ReadonlySet<string>;
 }
-
-const NUMBER_OR_BOOLEAN = /^(\d*|true|false|yes|no|on|off)$/i;
 
 const CONFIGURED = new WeakMap<XmlElement, Map<ResourceId, Identity>>();
 const DELETED = new WeakMap<DeletedPrimitive, Identity>();
@@ -62,7 +61,7 @@ function identityOf(definition: XmlElement): Identity {
   const values = new Map(sets.flatMap((set) => [...readNvpairs(set)]));
   const names = [definition.attributes["type"] ?? "", ...values.values()];
   return {
-    names: new Set(names.filter((name) => !NUMBER_OR_BOOLEAN.test(name))),
+    names: new Set(names.filter(mayBeName)),
     agent: ["class", "provider", "type"].map((name) => definition.attributes[name] ?? "").join(":"),
     parameters: [...values]
       .map((pair) => JSON.stringify(pair))

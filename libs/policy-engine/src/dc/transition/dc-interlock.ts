@@ -79,11 +79,11 @@ export class DcInterlock {
   }
 
   /** Call for every scheduler run. Returns its input. */
-  nextInput(silent: SilentNodes, wallMs: WallMs): Cib {
+  nextInput(view: SilentNodes & Pick<DcView, "found">, wallMs: WallMs): Cib {
     this.#probes.onInput();
     this.#dispute(endsOfInstanceMigrations(this.#replica));
     const rechecks = this.#maintenance.rechecks(this.#replica, wallMs);
-    const input = this.input({ ...silent, rechecks });
+    const input = this.input({ ...view, rechecks });
     this.#configuration = configurationOf(input.root);
     return input;
   }

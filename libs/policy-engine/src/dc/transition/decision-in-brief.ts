@@ -18,6 +18,7 @@ export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
     postponed = [],
     heldProbes = [],
     cycling = [],
+    looks = [],
   } = decision;
   const acted = new Set(actions.map(({ resource }) => resource));
   const each = Math.max(CANDIDATES_EACH_MIN, Math.floor(CANDIDATES_MAX / acted.size));
@@ -41,6 +42,7 @@ export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
     postponed,
     ...(heldProbes.length > 0 && { heldProbes }),
     ...(cycling.length > 0 && { cycling }),
+    ...(looks.length > 0 && { looks }),
     ...(unmanaged.length > 0 && { state: { resources: unmanaged } }),
   };
 }

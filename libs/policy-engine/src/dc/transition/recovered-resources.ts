@@ -8,14 +8,21 @@ import type { Graph } from "@quorate/transition";
 const ACTIVE_CODES: ReadonlySet<string | undefined> = new Set(["0", "8", "190", "191"]);
 
 /** Returns the primitives that have a failed copy to stop, or that gain a copy or a primary. */
-export function recoveredResources({ actions }: Graph, replica: Replica): readonly ResourceId[] {
+export function recoveredResources(graph: Graph, replica: Replica): readonly ResourceId[] {
+  return [...failedResources(graph, replica), ...gainingResources(graph)];
+}
+
+export function failedResources({ actions }: Graph, replica: Replica): readonly ResourceId[] {
   const cib = lastKnownCib(replica);
-  // The stops on a fenced node are pseudo actions, so a failover counts as a gain
-  const operations = actions.filter(({ kind }) => kind === "rsc");
-  const failed = operations
-    .filter(({ task }) => task === "stop" || task === "demote")
+  return actions
+    .filter(({ kind, task }) => kind === "rsc" && (task === "stop" || task === "demote"))
     .filter(({ node, resource }) => hasFailed(resourceHistory(cib, node!, resource!)))
     .map(({ resource }) => configuredId(resource!));
+}
+
+/** The stops on a fenced node are pseudo actions, so a failover counts as a gain. */
+export function gainingResources({ actions }: Graph): readonly ResourceId[] {
+  const operations = actions.filter(({ kind }) => kind === "rsc");
   const gaining = (raise: string, lower: string): readonly ResourceId[] => {
     const gains = new Map<ResourceId, number>();
     for (const { task, resource } of operations) {
@@ -25,7 +32,7 @@ export function recoveredResources({ actions }: Graph, replica: Replica): readon
     }
     return [...gains].flatMap(([id, gain]) => (gain > 0 ? [id] : []));
   };
-  return [...failed, ...gaining("start", "stop"), ...gaining("promote", "demote")];
+  return [...gaining("start", "stop"), ...gaining("promote", "demote")];
 }
 
 /** True if an active copy has a failed result that no later start or probe has superseded. */

@@ -7,6 +7,7 @@ import type { Authority, NodeName, SessionId, Time } from "@quorate/core";
 import {
   CANCELLED_BY_DC,
   INTERIM_META,
+  type LookAnswer,
   type Operation,
   type OperationResult,
   changesState,
@@ -31,6 +32,7 @@ import { devicesBefore } from "../fencing/implied-unfencing.ts";
 import { ReadingWait } from "../fencing/reading-wait.ts";
 import { type OpenOperation, withPending } from "./in-flight-operations.ts";
 import { withLastNodeMarks } from "./last-node-marks.ts";
+import { Looks, type LooksOptions } from "./looks.ts";
 import { PendingPublisher } from "./publish-pending-operations.ts";
 import { reasonsOf } from "../../explain/reasons.ts";
 import { outdatesPlan } from "./unverified-states.ts";
@@ -54,6 +56,8 @@ export interface TransitionControllerPorts {
   /** Requests the decision that follows a complete transition. */
   readonly requestConfirmation: () => void;
   readonly command: (node: NodeName, tag: string, body: CommandBody, time: Time) => void;
+  /** Returns a token for a request to an executor. */
+  readonly nextToken: () => number;
   /** Lets a node leave once its resources have moved away. */
   readonly leave: (node: NodeName, time: Time) => void;
 }
@@ -97,6 +101,7 @@ export class TransitionController {
   readonly #deletions: DeletionWatch;
   readonly #publisher: PendingPublisher;
   #interlock: DcInterlock;
+  #looks: Looks;
   #settlement: Settlement;
   #run: TransitionRun | null = null;
   /** Running operations that are not part of the current transition. */
@@ -122,8 +127,18 @@ export class TransitionController {
     this.#deletions = new DeletionWatch(options.replica);
     this.#publisher = new PendingPublisher(options.replica);
     this.#interlock = new DcInterlock(options.replica);
+    this.#looks = this.#newLooks();
     this.#settlement = new Settlement(options.replica);
     this.#pendingNotifications = new PendingNotifications(options.replica);
+  }
+
+  #newLooks(): Looks {
+    const { replica, ports } = this.#options;
+    const inProgress = (): ReturnType<LooksOptions["inProgress"]> => [
+      ...(this.#run?.inProgress ?? []),
+      ...this.#leftover.map(({ node, operation }) => ({ ...operation, node })),
+    ];
+    return new Looks({ replica, emit: ports.emit, nextToken: ports.nextToken, inProgress });
   }
 
   get running(): boolean {
@@ -135,7 +150,8 @@ export class TransitionController {
   }
 
   get hasDisputes(): boolean {
-    return this.#interlock.passContext.probes.disputed.length > 0;
+    const { disputed } = this.#interlock.passContext.probes;
+    return disputed.length + this.#looks.findings.places.length > 0;
   }
 
   get series(): Pick<PlanSeries, "isEndless" | "cycling" | "interrupted"> {
@@ -217,6 +233,7 @@ export class TransitionController {
     this.#held = new Set();
     this.#series = new PlanSeries();
     this.#interlock = new DcInterlock(this.#options.replica);
+    this.#looks = this.#newLooks();
     this.#settlement = new Settlement(this.#options.replica);
     this.#fencing.abandon();
     this.#unfencing.abandon();
@@ -231,7 +248,8 @@ export class TransitionController {
     this.#deletions.onInput();
     this.#series.onInput();
     this.#settlement.onInput();
-    return withPending(this.#interlock.nextInput(silent, wallMs), this.#leftover, wallMs);
+    const view = { ...silent, found: this.#looks.findings.places };
+    return withPending(this.#interlock.nextInput(view, wallMs), this.#leftover, wallMs);
   }
 
   /** Returns the input for a decision that will not be executed. */
@@ -302,8 +320,12 @@ export class TransitionController {
       replica,
       ports: {
         check: (action, key) => this.#interlock.check(action, key),
+        hasLooked: (action, now) => this.#looks.allows(action, now.nowMs),
         command: (node, tag, body, now) => {
-          if (body.kind === "execute") this.#interlock.onSent(body.operation);
+          if (body.kind === "execute") {
+            this.#interlock.onSent(body.operation);
+            this.#looks.onSent({ ...body.operation, node });
+          }
           ports.command(node, tag, body, now);
         },
         leave: (node, now) => this.#leave(node, now),
@@ -315,6 +337,9 @@ export class TransitionController {
     this.#run = run;
     this.#corrected = correctedResources(graph, replica);
     this.#interlock.guard(run, plan.heldProbes, () => this.#leftover);
+    this.#looks.onPlan(decision.looks ?? [], graph, session, time.nowMs);
+    for (const { node, operation } of plan.adopted.values())
+      this.#looks.onSent({ ...operation, node });
     run.begin(time);
     for (const [id, adopted] of plan.adopted)
       if (ended.includes(adopted)) run.actionSucceeded(id, time);
@@ -336,6 +361,7 @@ export class TransitionController {
   advance(context: RunContext, time: Time): void {
     const { ports } = this.#options;
     this.#run?.tick(time);
+    this.#looks.advance(time.nowMs);
     const transition = this.#run?.transition ?? this.#transition;
     this.#follow(this.#fencing.advance(this.#context(context), time, transition), time);
     this.#follow(this.#unfencing.advance(this.#unfencingContext(context), time), time, "unfenced");
@@ -370,6 +396,7 @@ export class TransitionController {
    * report, which has no command of its own.
    */
   onIdle({ wallMs: atMs }: Time): void {
+    this.#looks.onIdle();
     const settled = this.#settlement.take();
     if (settled === null) return;
     this.#transition = this.nextTransition;
@@ -399,7 +426,22 @@ export class TransitionController {
 
   /** Call for every applied entry, before the DC acts on it. */
   onApplied(command: Command, time: Time): void {
+    if (command.kind === "results")
+      for (const result of command.results) this.#looks.onResult(command.node, result, time.nowMs);
     const why = this.#interlock.onApplied(command, time);
+    if (why !== null) this.#decideAgain(why, time);
+  }
+
+  /** Call when a client has changed the configuration. */
+  onConfigured(): void {
+    this.#looks.onChange();
+  }
+
+  onLooked(
+    reply: { node: NodeName; token: number; answers: readonly LookAnswer[] },
+    time: Time,
+  ): void {
+    const why = this.#looks.onAnswers(reply, time.nowMs);
     if (why !== null) this.#decideAgain(why, time);
   }
 

@@ -28,6 +28,8 @@ export interface RunPorts {
   command(node: NodeName, tag: string, body: CommandBody, time: Time): void;
   /** Asks the interlock whether the operation with this transition key may be sent now. */
   check(action: OperationAction, key: string): Verdict;
+  /** False while the operation waits for a look. If this callback is absent, none does. */
+  hasLooked?(action: OperationAction, time: Time): boolean;
   fence(action: Action): void;
   emit(effect: DcEffect): void;
   /** Lets a node leave the cluster. The action completes when the node is out of the view. */
@@ -61,6 +63,8 @@ export class TransitionRun {
   readonly #waiting = new Map<number, number>();
   /** Operations that were already running when this transition began, by action id. */
   readonly #adopted: ReadonlyMap<number, OpenOperation>;
+  /** The operations that wait for a look. */
+  readonly #looking = new Set<OperationAction>();
   /** The operations that the interlock has not allowed yet. */
   readonly #gated = new Map<OperationAction, Exclude<Verdict, "allowed">>();
   /** The log index at which they were last checked. */
@@ -152,17 +156,22 @@ export class TransitionRun {
     this.#perform(this.#walk.begin(), time);
   }
 
-  /** Starts the actions whose delay has ended, and those that the interlock now allows. */
+  /** Starts the actions whose delay or look has ended, and those that the interlock now allows. */
   tick(time: Time): void {
     for (const [id, dueAtMs] of this.#waiting) {
       if (dueAtMs > time.nowMs) continue;
       this.#waiting.delete(id);
       this.#perform(this.#walk.resume(id), time);
     }
+    for (const action of Array.from(this.#looking)) {
+      if (!this.#hasLooked(action, time)) continue;
+      this.#perform(this.#walk.resume(action.id), time);
+    }
     if (this.#gated.size === 0 || this.#end !== null) return;
     if (this.#checkedAt !== this.#replica.applied) this.#checkAgain(time);
     const { refusals } = this;
-    const isStuck = this.#walk.inFlight().length === 0 && this.#waiting.size === 0;
+    const isWaiting = this.#waiting.size + this.#looking.size > 0;
+    const isStuck = this.#walk.inFlight().length === 0 && !isWaiting;
     if (isStuck && refusals.length > 0 && refusals.length === this.#gated.size)
       this.#end ??= { outcome: "aborted", detail: refusalText(refusals[0]!) };
   }
@@ -171,6 +180,13 @@ export class TransitionRun {
     this.#checkedAt = this.#replica.applied;
     for (const action of Array.from(this.#gated.keys()))
       if (this.#passesGate(action)) this.#perform(this.#walk.resume(action.id), time);
+  }
+
+  #hasLooked(action: OperationAction, time: Time): boolean {
+    const hasLooked = this.#ports.hasLooked?.(action, time) ?? true;
+    if (hasLooked) this.#looking.delete(action);
+    else this.#looking.add(action);
+    return hasLooked;
   }
 
   #passesGate(action: OperationAction): boolean {
@@ -267,7 +283,8 @@ export class TransitionRun {
       this.#waiting.set(action.id, time.nowMs + waitMs);
       return this.#walk.postpone(action.id);
     }
-    if (isOperation(action) && !this.#passesGate(action)) return this.#walk.postpone(action.id);
+    if (isOperation(action) && !(this.#hasLooked(action, time) && this.#passesGate(action)))
+      return this.#walk.postpone(action.id);
     if (action.kind === "cluster") this.#startClusterAction(action, time);
     if (action.kind === "fence") this.#ports.fence(action);
     if (action.kind === "rsc") this.#startOperation(action, time);

@@ -1,0 +1,268 @@
+/**
+ * Asks the executors for the looks of a plan, and holds each operation until its looks have
+ * answered or are overdue. An instance lasts for one leadership term.
+ * Source: docs/adr/0052-looks.md.
+ *
+ * Invariants:
+ * - Only a finding changes a plan. An error or a missing answer only ends a wait.
+ * - An answer serves for `SERVES_MS`, and never beyond a change by a client or an idle moment.
+ * - A missed look is not repeated before such a moment.
+ */
+import type { MonotonicMs, NodeName, ResourceId } from "@quorate/core";
+import {
+  LOOK_REPLY_MS,
+  type LookAnswer,
+  type Operation,
+  type OperationResult,
+  changesState,
+  isProbe,
+} from "@quorate/executor";
+import { type Replica, holderAt } from "@quorate/replica";
+import type { Graph } from "@quorate/transition";
+import { type OperationAction, isOperation, operationOf } from "../../io/action-to-operation.ts";
+import type { DcEffect, LookCall, LookSet } from "../../io/effects.ts";
+import { type Place, placeKey, placesOf } from "../../snapshot/facts.ts";
+import { REQUEST_TIMEOUT_MS } from "./executor-link.ts";
+import { LookFindings, type Sighting } from "./look-findings.ts";
+import { urgentStacks } from "./urgent-stacks.ts";
+
+const SERVES_MS = 10_000;
+/** With the next tick, a recovery waits 2 s at most. */
+const RECOVERY_WAIT_MS = 1_900;
+/** Bounds the life of a missed look while the DC is never idle. */
+const MISSED_SERVES_MS = 600_000;
+const RESEND_MS = LOOK_REPLY_MS + 200;
+const LOOKS_PER_REQUEST_MAX = 256;
+
+export interface LooksOptions {
+  readonly replica: Replica;
+  readonly emit: (effect: DcEffect) => void;
+  readonly nextToken: () => number;
+  /** Returns the operations of all transitions that were sent, and have no result yet. */
+  readonly inProgress: () => readonly (Place & { readonly task: string })[];
+}
+
+/** A look that has no answer yet. */
+interface Question {
+  readonly call: LookCall;
+  readonly operation: Operation;
+  readonly askedAtMs: MonotonicMs;
+  /** The token of the last request that had it, or null if it must be sent. */
+  token: number | null;
+  sentAtMs: MonotonicMs;
+}
+
+interface Wait {
+  readonly set: LookSet;
+  readonly isUrgent: boolean;
+  /** The operations that have yet to be sent. */
+  readonly unsent: Set<string>;
+  /** The last verdict, which holds until that time unless an answer arrives. */
+  verdict: { readonly isOver: boolean; readonly untilMs: MonotonicMs } | null;
+}
+
+export class Looks {
+  readonly #options: LooksOptions;
+  readonly findings: LookFindings;
+  readonly #questions = new Map<string, Question>();
+  /** Until when the last answer about each place serves. */
+  readonly #servesUntilMs = new Map<string, MonotonicMs>();
+  /** The nodes that have missed a look, with the stack for which they are not asked again. */
+  readonly #silent = new Set<string>();
+  /** The waits of the current plan, by operation and by the place of each look. */
+  #waitsBefore = new Map<string, Wait[]>();
+  #waitsFor = new Map<string, Wait[]>();
+  #session = "";
+  #count = 0;
+  #askAtMs: MonotonicMs = Infinity;
+  /** True if a client has changed the configuration since the DC was last idle. */
+  #followsChange = false;
+
+  constructor(options: LooksOptions) {
+    this.#options = options;
+    this.findings = new LookFindings(options.replica);
+  }
+
+  /** Call when a transition begins. Its looks begin at once, beside its stops and fencings. */
+  onPlan(sets: readonly LookSet[], graph: Graph, session: string, nowMs: MonotonicMs): void {
+    this.#session = session;
+    this.#waitsBefore = new Map();
+    this.#waitsFor = new Map();
+    if (sets.length === 0) return;
+    const operations = graph.actions.filter(isOperation);
+    const planned = new Set(operations.map(stepKey));
+    const probed = placesOf(operations.filter(isProbe));
+    const isUrgent = urgentStacks(graph, this.#options.replica, this.#followsChange);
+    for (const set of sets) {
+      const held = isUrgent(set.stack)
+        ? set.before
+        : [...set.before, ...set.beforeUnlessRecovering];
+      const unsent = new Set(held.map(stepKey).filter((key) => planned.has(key)));
+      if (unsent.size === 0) continue;
+      const wait: Wait = { set, isUrgent: isUrgent(set.stack), unsent, verdict: null };
+      for (const key of unsent) append(this.#waitsBefore, key, wait);
+      for (const call of set.calls) {
+        append(this.#waitsFor, placeKey(call), wait);
+        if (!probed.has(call)) this.#require(call, wait, nowMs);
+      }
+    }
+  }
+
+  /** True if the operation need not wait for a look. Repeats the looks whose answers are too old. */
+  allows(action: OperationAction, nowMs: MonotonicMs): boolean {
+    const waits = this.#waitsBefore.get(stepKey(action)) ?? [];
+    const open = waits.filter((wait) => !this.#isOver(wait, nowMs));
+    return open.length === 0 && !this.findings.holds(action);
+  }
+
+  onSent(action: Place & { readonly task: string }): void {
+    for (const { unsent } of this.#waitsBefore.get(stepKey(action)) ?? [])
+      unsent.delete(stepKey(action));
+  }
+
+  /** Call at every step. Sends the requests that are due. */
+  advance(nowMs: MonotonicMs): void {
+    if (nowMs < this.#askAtMs) return;
+    const due: Question[] = [];
+    this.#askAtMs = Infinity;
+    for (const [key, question] of this.#questions) {
+      const isWanted = this.#waitsFor.get(key)?.some(({ unsent }) => unsent.size > 0) === true;
+      if (!isWanted) {
+        this.#questions.delete(key);
+        continue;
+      }
+      const isDue = question.token === null || nowMs - question.sentAtMs >= RESEND_MS;
+      if (isDue) due.push(question);
+      this.#askAtMs = Math.min(this.#askAtMs, (isDue ? nowMs : question.sentAtMs) + RESEND_MS);
+    }
+    for (const [node, questions] of Map.groupBy(due, ({ call }) => call.node))
+      for (let at = 0; at < questions.length; at += LOOKS_PER_REQUEST_MAX)
+        this.#send(node, questions.slice(at, at + LOOKS_PER_REQUEST_MAX), nowMs);
+  }
+
+  /** Returns the reason for a new decision, or null. */
+  onAnswers(
+    { node, token, answers }: { node: NodeName; token: number; answers: readonly LookAnswer[] },
+    nowMs: MonotonicMs,
+  ): string | null {
+    const changing = placesOf(this.#options.inProgress().filter(({ task }) => changesState(task)));
+    const sightings: Sighting[] = [];
+    for (const { resource, transitionKey, rc } of answers) {
+      const place = { resource, node };
+      const question = this.#questions.get(placeKey(place));
+      if (question?.operation.transitionKey !== transitionKey) continue;
+      this.#settle(place, nowMs + (rc === null ? MISSED_SERVES_MS : SERVES_MS));
+      // The ledger does not show that operation yet
+      if (!changing.has(place)) sightings.push({ ...question, rc });
+    }
+    for (const question of this.#questions.values()) {
+      if (question.token !== token) continue;
+      question.token = null;
+      // A full executor answers at once
+      this.#askAtMs = Math.min(this.#askAtMs, question.sentAtMs + LOOK_REPLY_MS);
+    }
+    return this.findings.judge(sightings);
+  }
+
+  /** Call for every applied result. The cluster's own operations answer as well as a look does. */
+  onResult(node: NodeName, { operation, status }: OperationResult, nowMs: MonotonicMs): void {
+    if (!isProbe(operation) && !changesState(operation.task)) return;
+    const place = { resource: operation.resource, node };
+    this.findings.onResult(place, status);
+    if (status !== "cancelled") this.#settle(place, nowMs + SERVES_MS);
+  }
+
+  /** Call when a client has changed the configuration. Its owner may have worked by hand before. */
+  onChange(): void {
+    this.#forgetAnswers();
+    this.#followsChange = true;
+  }
+
+  onIdle(): void {
+    this.#forgetAnswers();
+    this.#followsChange = false;
+    this.#waitsBefore.clear();
+    this.#waitsFor.clear();
+    this.findings.onIdle();
+  }
+
+  #forgetAnswers(): void {
+    this.#questions.clear();
+    this.#servesUntilMs.clear();
+    this.#silent.clear();
+    this.findings.forgetRoles();
+    for (const waits of this.#waitsBefore.values()) for (const wait of waits) wait.verdict = null;
+  }
+
+  #settle(place: Place, untilMs: MonotonicMs): void {
+    const key = placeKey(place);
+    this.#questions.delete(key);
+    this.#servesUntilMs.set(key, untilMs);
+    for (const wait of this.#waitsFor.get(key) ?? []) wait.verdict = null;
+  }
+
+  #isOver(wait: Wait, nowMs: MonotonicMs): boolean {
+    if (wait.verdict === null || nowMs >= wait.verdict.untilMs)
+      wait.verdict = this.#verdictOf(wait, nowMs);
+    return wait.verdict.isOver;
+  }
+
+  #verdictOf(wait: Wait, nowMs: MonotonicMs): NonNullable<Wait["verdict"]> {
+    const { set, isUrgent } = wait;
+    const open = set.calls.flatMap((call) => this.#require(call, wait, nowMs) ?? []);
+    const deadlineOf = ({ askedAtMs, operation }: Question): MonotonicMs =>
+      askedAtMs + (isUrgent ? RECOVERY_WAIT_MS : operation.timeoutMs + REQUEST_TIMEOUT_MS);
+    const deadlineMs = open.reduce((last, question) => Math.max(last, deadlineOf(question)), 0);
+    if (nowMs < deadlineMs) return { isOver: false, untilMs: deadlineMs };
+    for (const { call } of open) this.#noteMiss(call, set.stack);
+    const untilMs = set.calls
+      .map((call) => this.#servesUntilMs.get(placeKey(call)) ?? Infinity)
+      .reduce((first, atMs) => (atMs > nowMs ? Math.min(first, atMs) : first), Infinity);
+    return { isOver: true, untilMs };
+  }
+
+  #noteMiss({ resource, node }: Place, stack: ResourceId): void {
+    const key = placeKey({ resource: stack, node });
+    if (this.#silent.has(key)) return;
+    this.#silent.add(key);
+    const message = "a node has not answered a look in time; its last known state stands";
+    this.#options.emit({ kind: "log", level: "warn", message, fields: { node, resource } });
+  }
+
+  /** Returns the open question about the place, which it asks if necessary. Null needs no wait. */
+  #require(call: LookCall, { set }: Wait, nowMs: MonotonicMs): Question | null {
+    const key = placeKey(call);
+    if (nowMs < (this.#servesUntilMs.get(key) ?? 0)) return null;
+    if (this.#silent.has(placeKey({ resource: set.stack, node: call.node }))) return null;
+    if (this.#questions.has(key)) return this.#questions.get(key)!;
+    // The transition itself may have started or stopped the copy
+    const action = holderAt(this.#options.replica, call) === undefined ? call.probe : call.monitor;
+    if (action === undefined) return null;
+    this.#count += 1;
+    const name = { transition: this.#count, session: `look-${this.#session}` };
+    const question = { call, operation: operationOf(action, name), askedAtMs: nowMs };
+    this.#questions.set(key, { ...question, token: null, sentAtMs: nowMs });
+    this.#askAtMs = nowMs;
+    return this.#questions.get(key)!;
+  }
+
+  #send(node: NodeName, questions: readonly Question[], nowMs: MonotonicMs): void {
+    const token = this.#options.nextToken();
+    for (const question of questions) Object.assign(question, { token, sentAtMs: nowMs });
+    const request = {
+      kind: "look",
+      operations: questions.map(({ operation }) => operation),
+    } as const;
+    const timeoutMs = LOOK_REPLY_MS + REQUEST_TIMEOUT_MS;
+    this.#options.emit({ kind: "executorRequest", node, token, request, timeoutMs });
+  }
+}
+
+function stepKey(step: Place & { readonly task: string }): string {
+  return `${step.task} ${placeKey(step)}`;
+}
+
+function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
+  if (!lists.has(key)) lists.set(key, []);
+  lists.get(key)!.push(item);
+}
