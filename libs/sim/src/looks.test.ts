@@ -245,11 +245,15 @@ describe("before a change of role", () => {
 
   test("a standby that was promoted by hand during a failover stays the only primary", () => {
     const { site, primary, other } = database();
+    // Its regular monitor would notice the promotion first
+    site.exitCode = (call) =>
+      call.node === other && !isLook(call) && call.intervalMs === 11_000 ? 0 : null;
     site.node(primary).powerOff();
     site.node(other).agents.promoted.add("db");
-    site.attribute(other, "master-db", "10", site.node(other));
+    site.need("a new DC", () => site.dc !== undefined && site.dc.name !== primary);
+    site.attribute(other, "master-db", "10");
     const most = () => site.on("db", "promoted").length;
-    expect(site.within(40_000, () => most() > 1)).toBe(false);
+    expect(site.within(20_000, () => most() > 1)).toBe(false);
     expect(site.on("db", "promoted")).toEqual([other]);
   });
 
