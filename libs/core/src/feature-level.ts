@@ -91,6 +91,8 @@ export const SHORT_CLAIM_LEVEL = 9;
 export const GUARDED_SNAPSHOTS_LEVEL = 10;
 /** From this level on, every node reads the mark `status-only` in the result of a device check. */
 export const STATUS_ONLY_LEVEL = 10;
+/** From this level on, replicas refuse a change of the CIB that adds a node (ADR 0022). */
+export const FIXED_NODES_LEVEL = 10;
 /** From this level on, a view records the identity of each member's machine (ADR 0022). */
 export const MACHINE_IDENTITY_LEVEL = 10;
 /** From this level on, the log has the readings of each node's plugs (ADR 0045). */

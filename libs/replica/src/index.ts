@@ -135,6 +135,7 @@ export {
   withConfiguredNodes,
   withTransientAttributes,
 } from "./state/status-section.ts";
+export { addedNodeErrors } from "./state/added-nodes.ts";
 export { REACHED, UNREACHED } from "./state/unreachable-nodes.ts";
 export { configurationAt, isSameEpoch, revisionsOf } from "./state/cib-history.ts";
 export type { CibRevision } from "./state/cib-history.ts";

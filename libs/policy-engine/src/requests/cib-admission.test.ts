@@ -1,6 +1,7 @@
 import { applyLoggedOperation, clusterOption, emptyCib, serializeCib } from "@quorate/cib";
+import { changeNodeState, withConfiguredNodes } from "@quorate/replica";
 import { expect, test } from "vitest";
-import { admitCibOperation } from "./cib-admission.ts";
+import { addedProblems, admitCibOperation } from "./cib-admission.ts";
 
 const STATE = { cib: emptyCib() };
 
@@ -18,4 +19,16 @@ test("the stored CIB cannot be relabelled as one of Pacemaker 3", () => {
   expect(
     admitCibOperation(STATE, { kind: "modify", section: "all", xml, allowCreate: false }),
   ).toEqual({ ok: false, error: [expect.stringContaining("validate-with cannot be changed")] });
+});
+
+test("a change adds an entry only for a member", () => {
+  const cib = changeNodeState(withConfiguredNodes(STATE.cib, ["a"]), "b", (state) => state);
+  const adding = (node: string) => {
+    const xml = `<node id="${node}" uname="${node}"/>`;
+    return admitCibOperation({ cib }, { kind: "create", section: "nodes", xml, parentId: null });
+  };
+  const refusal = [expect.stringContaining("c is not a member")];
+  expect(adding("b").ok).toBe(true);
+  expect(adding("c")).toEqual({ ok: false, error: refusal });
+  expect(addedProblems({ cib }, withConfiguredNodes(cib, ["c"]))).toEqual(refusal);
 });

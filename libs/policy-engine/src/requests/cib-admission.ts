@@ -18,7 +18,7 @@ import {
 } from "@quorate/cib";
 import type { Issue, Result } from "@quorate/core";
 import { fencingErrors } from "@quorate/fencing-gateway";
-import type { Replica } from "@quorate/replica";
+import { type Replica, addedNodeErrors, nodeState } from "@quorate/replica";
 import { watchdogErrors } from "@quorate/watchdog";
 import { asReadNow, configurationText } from "./full-cib-replacement.ts";
 
@@ -66,7 +66,12 @@ export function isLoggedAsPatch(
 export function addedProblems(state: State, changed: Cib): readonly string[] {
   const problems = problemsOf(changed, state);
   const existing = new Set(problems.length === 0 ? [] : problemsOf(state.cib, state));
-  return problems.filter((line) => !existing.has(line));
+  // A new member has a status before it has an entry in the configuration
+  const nodeErrors = addedNodeErrors(
+    { before: state.cib, after: changed },
+    (node) => nodeState(state.cib, node) !== null,
+  );
+  return [...problems.filter((line) => !existing.has(line)), ...nodeErrors];
 }
 
 function problemsOf({ root }: Cib, { cib }: State): readonly string[] {

@@ -12,7 +12,8 @@ import {
   formatVersion,
   withChild,
 } from "@quorate/cib";
-import { CHANGE_DETAILS_LEVEL, type WallMs } from "@quorate/core";
+import { CHANGE_DETAILS_LEVEL, FIXED_NODES_LEVEL, type WallMs } from "@quorate/core";
+import { addedNodeErrors } from "../state/added-nodes.ts";
 import type { Command } from "../state/command.ts";
 import { recheckDeleted } from "../state/deleted-rechecks.ts";
 import { rememberDeletion } from "../state/deletions.ts";
@@ -76,6 +77,12 @@ export function storeChangedCib(
   { atMs, by, operation: { kind, section }, details, sparesUsers = false }: ChangeFacts,
 ): Applied {
   const before = replica.cib;
+  // The initial CIB may list a node of the previous cluster manager, which may still run resources
+  if (replica.featureLevel >= FIXED_NODES_LEVEL && replica.lastChange.atMs !== 0) {
+    const errors = addedNodeErrors({ before, after: changed }, (node) => replica.nodes.has(node));
+    if (errors.length > 0)
+      return { events: [], error: { code: "QUORATE_CIB_INVALID", message: errors.join("\n") } };
+  }
   replica.cib = withConfiguredNodes(keepStatus(changed, replica.cib), [...replica.nodes.keys()]);
   recheckDeleted(replica, before);
   rememberDeletion(replica, before, sparesUsers);
