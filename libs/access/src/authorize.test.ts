@@ -407,6 +407,7 @@ test("each call is allowed for the expected roles", () => {
     MembershipService Leave: -
     ExecutorService Submit: -
     ExecutorService WatchResults: -
+    ExecutorService WatchAppearances: -
     ExecutorService ListOperations: -
     FencingGatewayService Fence: -
     NotifierService Status: -"

@@ -149,6 +149,7 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
   "executor.v1.ExecutorService": {
     Submit: "local",
     WatchResults: "local",
+    WatchAppearances: "local",
     ListOperations: "local",
   },
   "fencing.v1.FencingGatewayService": { Fence: "local" },

@@ -33,8 +33,8 @@ export type {
 export { OperationLog, newestRecords, recordSize } from "./operation-log.ts";
 export type { OperationQuery, OperationRecord } from "./operation-log.ts";
 export { type ListedProcess, chooseDaemons } from "./daemon-search.ts";
-export type { DaemonTarget, WatchTarget } from "./watch-target.ts";
-export { watchesKernelObject } from "./watch-target.ts";
+export type { Appearances, DaemonTarget, WatchTarget } from "./watch-target.ts";
+export { appearancesOf, watchesKernelObject } from "./watch-target.ts";
 export { isActivation, withTies } from "./activations.ts";
 export { AT_THRESHOLD_META, LAST_NODE_META } from "./lasting-failure.ts";
 export {

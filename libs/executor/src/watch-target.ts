@@ -51,6 +51,21 @@ export function watchTargets(monitor: Operation, launches: readonly Period[]): W
   return [{ kind: "pidFile", file: setting }, ...usual.filter(({ kind }) => kind !== "daemons")];
 }
 
+/** Units, mount points and addresses whose appearance may be the start of a resource. */
+export type Appearances = Readonly<
+  Record<"units" | "directories" | "addresses", readonly string[]>
+>;
+
+/** Returns what appears on a node when the probe's resource starts there. */
+export function appearancesOf(probe: Operation): Appearances {
+  const targets = probe.parameters[WATCH_PARAMETER] === "false" ? [] : usualTargets(probe, []);
+  return {
+    units: targets.flatMap((target) => (target.kind === "unit" ? target.unit : [])),
+    directories: targets.flatMap((target) => (target.kind === "mount" ? target.directory : [])),
+    addresses: targets.flatMap((target) => (target.kind === "address" ? target.address : [])),
+  };
+}
+
 /** True for the recurring monitor of a watched address or mount. */
 export function watchesKernelObject(monitor: Operation): boolean {
   return watchTargets(monitor, []).some(({ kind }) => kind === "address" || kind === "mount");

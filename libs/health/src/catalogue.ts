@@ -929,6 +929,33 @@ export const OF_NODE = {
     accept: "possible",
     legacy: "none",
   },
+  "stray-copy/second": {
+    severity: "critical",
+    summary:
+      "{resource} is active on {node} as well as on {peer}. The cluster has not started it on {node}, and stops neither",
+    remedy: "Stop it on {node} by hand. Or run `{command}`, which by default restarts it",
+    command: "quorate resource cleanup {id} --node {node}",
+    blocksWork: true,
+    legacy: "none",
+  },
+  "stray-copy/primary": {
+    severity: "critical",
+    summary:
+      "{resource} is promoted on {node} as well as on {peer}. The cluster has not started it on {node}, and demotes neither",
+    remedy: "Stop it on {node} by hand. Or run `{command}`, and the cluster keeps only one of them",
+    command: "quorate resource cleanup {id} --node {node}",
+    blocksWork: true,
+    legacy: "none",
+  },
+  "stray-copy/stopped": {
+    about:
+      "a resource is active on a node where the cluster has it stopped, as when it is disabled",
+    summary: "{resource} is active on {node}, although the cluster has it stopped there",
+    remedy: "Stop it by hand, or let the cluster take it over: {command}",
+    command: "quorate resource cleanup {id} --node {node}",
+    accept: "possible",
+    legacy: "none",
+  },
   "guest/paused": {
     summary: "{resource}: the guest on {node} is paused: {cause}",
     remedy: "Remove the cause, then run `virsh resume` there. The cluster does not resume it",

@@ -106,6 +106,7 @@ export type { AttributeSetting } from "./background/attribute-writer.ts";
 export { BackgroundTasks } from "./background/background-tasks.ts";
 export { DeviceChecker } from "./background/device-checker.ts";
 export { NETWORK_DOCUMENT, NetworkSync } from "./background/sync-cluster-address-file.ts";
+export type { PatrolPorts } from "./background/patrol.ts";
 export type { HostKeyPorts } from "./background/host-key-sync.ts";
 export type { NetworkFilePorts } from "./background/sync-cluster-address-file.ts";
 export { ProblemReporter } from "./background/problem-reporter.ts";

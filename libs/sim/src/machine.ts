@@ -8,6 +8,7 @@ import type {
   SessionId,
   Time,
 } from "@quorate/core";
+import type { ExecutorReply, ExecutorRequest } from "@quorate/executor";
 import type { Position } from "@quorate/notifier";
 import type {
   Answer,
@@ -67,6 +68,7 @@ export interface Machine {
   readonly quorumLostForMs: number;
   /** Returns the key of the agent run in progress on this resource, or null. */
   runningOn(resource: string): string | null;
+  onExecutorRequest(request: ExecutorRequest, reply: (reply: ExecutorReply) => void): void;
   time(): Time;
   powerOn(): void;
   powerOff(): void;

@@ -19,6 +19,8 @@ import {
 import {
   type SubmitRequestProto,
   type SubmitResponseProto,
+  type WatchAppearancesRequestProto,
+  type WatchAppearancesResponseProto,
   type WatchResultsRequestProto,
   type WatchResultsResponseProto,
   executorReplyToProto,
@@ -26,6 +28,7 @@ import {
   operationRecordToProto,
   operationResultToProto,
 } from "@quorate/wire";
+import type { Watches } from "./watches/watches.ts";
 
 /** `repeatResults` publishes a result for each active resource at once. */
 const BACKLOG_MAX = 20_000;
@@ -37,7 +40,7 @@ export interface ExecutorRpc {
   /** Sends the end of a repeat to the watchers that have asked for it. */
   publishRepeatEnd(): void;
   /**
-   * Closes all result streams. Clients never close these streams, so shutdown would otherwise wait
+   * Closes all streams. Clients never close these streams, so shutdown would otherwise wait
    * for them.
    */
   end(): void;
@@ -47,11 +50,14 @@ export function createExecutorService({
   log,
   request,
   operations,
+  watches,
 }: {
   log: Logger;
   request: (request: ExecutorRequest, answer: (reply: ExecutorReply) => void) => void;
   operations: (query: OperationQuery) => readonly OperationRecord[];
+  watches: Pick<Watches, "watchAppearances">;
 }): ExecutorRpc {
+  const followers = new Set<RpcStream<WatchAppearancesResponseProto>>();
   const watchers = new Map<RpcStream<WatchResultsResponseProto>, WatchResultsRequestProto>();
   return {
     implementation: {
@@ -71,6 +77,22 @@ export function createExecutorService({
         },
         { log, backlogMax: BACKLOG_MAX },
       ),
+      watchAppearances: rpcStreamHandler<
+        WatchAppearancesRequestProto,
+        WatchAppearancesResponseProto
+      >(
+        (wanted, stream) => {
+          const closed = new AbortController();
+          followers.add(stream);
+          stream.onClose(() => {
+            followers.delete(stream);
+            closed.abort();
+          });
+          const onEvent = (name: string): void => void stream.send({ name });
+          void watches.watchAppearances(wanted, { onEvent, signal: closed.signal });
+        },
+        { log, backlogMax: BACKLOG_MAX },
+      ),
     },
     publish(result) {
       const message = { result: operationResultToProto(result), isRepeatEnd: false };
@@ -81,7 +103,7 @@ export function createExecutorService({
         if (wantsRepeatEnd) stream.send({ result: null, isRepeatEnd: true });
     },
     end() {
-      for (const stream of watchers.keys()) stream.end();
+      for (const stream of [...watchers.keys(), ...followers]) stream.end();
     },
   };
 }

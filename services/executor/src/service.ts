@@ -169,6 +169,7 @@ async function startExecutor({
     log,
     request: (request, answer) => host.loop.request(request, "local", answer),
     operations: (query) => recorder.list(query),
+    watches,
   });
   const subjects = busSubjects(config.cluster);
   const probeDisk = createDiskProbe({

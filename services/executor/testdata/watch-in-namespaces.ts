@@ -5,14 +5,14 @@
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
-import type { WatchTarget } from "@quorate/executor";
+import type { Appearances, WatchTarget } from "@quorate/executor";
 import { AGENT_PATH } from "@quorate/ocf";
 import { openKernelEvents, runProcess, silentLogger } from "@quorate/runtime";
 import { createWatches } from "../src/watches/watches.ts";
 
 /** The shell commands run before the watch, as disturbances, and as the failure. */
 export interface Trial {
-  readonly target: WatchTarget;
+  readonly target: WatchTarget | Appearances;
   readonly before: string;
   readonly harmless: string;
   readonly failure: string;
@@ -39,8 +39,15 @@ async function run(trial: Trial): Promise<TrialResult> {
   const watches = createWatches({ start: runProcess, log: silentLogger, openKernel });
   const events: string[] = [];
   const onEvent = (event: string): void => void events.push(event);
-  const watch = (): Promise<void> =>
-    new Promise((onReady) => watches.watch("it", [trial.target], { onReady, onEvent }));
+  const { target } = trial;
+  let previous = new AbortController();
+  const watch = (): Promise<void> => {
+    if ("kind" in target)
+      return new Promise((onReady) => watches.watch("it", [target], { onReady, onEvent }));
+    previous.abort();
+    previous = new AbortController();
+    return watches.watchAppearances(target, { onEvent, signal: previous.signal });
+  };
   const descriptors = async (): Promise<number> => {
     await sleep(SETTLE_MS);
     return readdirSync("/proc/self/fd").length;

@@ -12,6 +12,7 @@ import { type HostKeyPorts, HostKeySync } from "./host-key-sync.ts";
 import { MoveLeaseWatch } from "./move-lease-watch.ts";
 import { NearMissReporter } from "./near-miss-reporter.ts";
 import { type NetworkFilePorts, NetworkSync } from "./sync-cluster-address-file.ts";
+import { Patrol, type PatrolPorts } from "./patrol.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
 import { type EvaluateReadiness, ReadinessWatch } from "./readiness-watch.ts";
 import { RecipientCoverage } from "./recipient-coverage.ts";
@@ -30,6 +31,7 @@ export interface BackgroundPorts {
   readonly alarms: AlarmPorts;
   readonly probeDisk: ProbeDisk;
   readonly deviceChecks: DeviceCheckPorts;
+  readonly patrol: PatrolPorts;
   readonly networkFile: NetworkFilePorts;
   /** If absent, this node shares no SSH host keys. */
   readonly hostKeys?: HostKeyPorts;
@@ -53,6 +55,7 @@ export class BackgroundTasks {
   readonly recipients: RecipientCoverage;
   /** The stalled disks, for the status. Never record them: see write-probe.ts. */
   readonly stalls: AlarmPorts["stalls"];
+  readonly #patrol: Patrol;
   readonly #cancelTimers: readonly (() => void)[];
 
   constructor(context: TaskContext, ports: BackgroundPorts) {
@@ -68,7 +71,8 @@ export class BackgroundTasks {
       ports.crashReports === undefined
         ? []
         : [new CrashReportSender(context, this.attributes, ports.crashReports)];
-    const watches = [this.alarms, this.recipients, executor, ...crashReports];
+    this.#patrol = new Patrol(context, ports.patrol);
+    const watches = [this.alarms, this.recipients, executor, this.#patrol, ...crashReports];
     const rolling = new RollingDriver(context, ports.rolling, ports.checkReplication);
     const nodeTasks = new NodeTasks(context, ports.rolling.perform);
     const sharing = new SharedNodeWatch(context, ports.findSharedNodes ?? (() => {}));
@@ -107,6 +111,7 @@ export class BackgroundTasks {
 
   stop(): void {
     for (const cancel of this.#cancelTimers) cancel();
+    this.#patrol.stop();
     this.attributes.stop();
   }
 }

@@ -71,6 +71,12 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
             onSilence: (why) => process.do(() => onReply(unanswered(gateway, request, why))),
           }),
       },
+      patrol: {
+        look: (request, onReply) =>
+          process.after(0.2, () =>
+            node.onExecutorRequest(request, (reply) => process.receive(() => onReply(reply))),
+          ),
+      },
       networkFile: networkFile(parts),
       checkReplication: createReplicationCheck({
         engine: loop.engine,

@@ -20,7 +20,7 @@ const EXCUSED: Readonly<Record<string, string>> = {
   "concerns only events and their delivery": `CommitCursor RaiseAlarm TestRecipient TakeDeadLetters
     SilenceRecipients EndSilences`,
   "is made by one service to another, and not by an administrator": `PollAlarms MayLive Watch
-    ReportProgress Seed Leave Submit WatchResults Fence`,
+    ReportProgress Seed Leave Submit WatchResults WatchAppearances Fence`,
   "faults/administrator.ts adds machines beside the site": "Enter Admit",
   "may lose acknowledged changes, and so has its own profile": "Recover",
   "only asks devices for their status, as the simulated device checks do": "RehearseFencing",

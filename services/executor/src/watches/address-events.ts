@@ -22,6 +22,7 @@ interface AddressWatch extends Subscriber {
 export class AddressEvents {
   readonly #context: SourceContext;
   readonly #watches = new Set<AddressWatch>();
+  readonly #followers = new Set<Subscriber>();
   /** The indexes of the links that carry each of the machine's addresses. */
   readonly #links = new Map<string, Set<number>>();
   #receive: (() => Promise<void>) | null = null;
@@ -37,6 +38,13 @@ export class AddressEvents {
     this.#receive ??= this.#open();
     await this.#receive();
     addUntil(subscriber.signal, this.#watches, { ...subscriber, address });
+  }
+
+  /** Reports every new address, in its canonical form. */
+  async followAppearances(subscriber: Subscriber): Promise<void> {
+    this.#receive ??= this.#open();
+    await this.#receive();
+    addUntil(subscriber.signal, this.#followers, subscriber);
   }
 
   #open(): () => Promise<void> {
@@ -89,7 +97,10 @@ export class AddressEvents {
     }
     const links = this.#links.get(message.address) ?? new Set();
     this.#links.set(message.address, links);
-    if (message.kind === "added") return void links.add(message.link);
+    if (message.kind === "added") {
+      if (links.size === 0) for (const { onEvent } of this.#followers) onEvent(message.address);
+      return void links.add(message.link);
+    }
     links.delete(message.link);
     if (links.size === 0) this.#links.delete(message.address);
     for (const { address, onEvent } of this.#watches)

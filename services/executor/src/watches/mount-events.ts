@@ -19,6 +19,7 @@ interface MountWatch extends Subscriber {
 export class MountEvents {
   readonly #context: SourceContext;
   readonly #watches = new Set<MountWatch>();
+  readonly #followers = new Set<Subscriber>();
   readonly #refresh = coalesce(() => this.#compare());
   #table: MountTable = new Map();
   #readAtMs = Number.NEGATIVE_INFINITY;
@@ -34,6 +35,13 @@ export class MountEvents {
     const plain = resolve("/", path);
     const directory = this.#table.has(plain) ? plain : await this.#resolveLinks(plain);
     addUntil(subscriber.signal, this.#watches, { ...subscriber, directory });
+  }
+
+  /** Reports the mount point of every new mount. */
+  async followAppearances(subscriber: Subscriber): Promise<void> {
+    if (!this.#isOpen) this.#open();
+    await this.#refresh();
+    addUntil(subscriber.signal, this.#followers, subscriber);
   }
 
   async #resolveLinks(path: string): Promise<string> {
@@ -57,6 +65,9 @@ export class MountEvents {
     const before = this.#table;
     this.#table = parseMountTable(await readFile(MOUNTINFO, "utf8"));
     this.#readAtMs = performance.now();
+    for (const { onEvent } of this.#followers)
+      for (const [directory, mounts] of this.#table)
+        if (before.get(directory) !== mounts) onEvent(directory);
     for (const { directory, onEvent } of this.#watches) {
       const [was, is] = [before.get(directory), this.#table.get(directory)];
       if (was !== undefined && was !== is)

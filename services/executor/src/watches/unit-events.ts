@@ -17,6 +17,7 @@ interface UnitWatch extends Subscriber {
 export class UnitEvents {
   readonly #context: SourceContext;
   readonly #watches = new Set<UnitWatch>();
+  readonly #followers = new Set<Subscriber>();
   #watcher: FSWatcher | null = null;
 
   constructor(context: SourceContext) {
@@ -28,6 +29,13 @@ export class UnitEvents {
     if (this.#watcher === null) this.#watcher = this.#open();
     const unit = hasLink(name) ? name : await this.#resolveAlias(name);
     addUntil(subscriber.signal, this.#watches, { ...subscriber, unit });
+  }
+
+  /** Reports the name of every unit that starts. */
+  async followAppearances(subscriber: Subscriber): Promise<void> {
+    if (!existsSync(LINKS)) return;
+    this.#watcher ??= this.#open();
+    addUntil(subscriber.signal, this.#followers, subscriber);
   }
 
   async #resolveAlias(name: string): Promise<string> {
@@ -44,6 +52,8 @@ export class UnitEvents {
   }
 
   #report(file: string | null): void {
+    const started = file?.slice(linkOf("").length) ?? "";
+    for (const { onEvent } of this.#followers) if (hasLink(started)) onEvent(started);
     for (const { unit, onEvent } of this.#watches)
       if (file === linkOf(unit)) onEvent(`unit ${unit} ${hasLink(unit) ? "restarted" : "stopped"}`);
   }

@@ -43,12 +43,20 @@ const daemon = (target: WatchTarget, command: string): Trial => ({
   harmless: "kill $(cat /run/other)",
   failure: "kill -KILL $(cat /run/pid)",
 });
+const UNIT_LINK = "ln -s id /run/systemd/units/invocation:";
+/** The "failure" is the appearance. Other objects appear first, and a wanted unit stops. */
+const appearance = (failure: string): Trial => ({
+  target: { units: ["a.service", "b.service"], directories: ["/run/m/"], addresses: ["FD00:0::2"] },
+  before: `${LINKS}; mkdir -p /run/m /run/c /run/systemd/units; ${UNIT_LINK}b.service`,
+  harmless: `${OTHER_LINK}; mount -t tmpfs c /run/c; ${UNIT_LINK}c.service; rm /run/*/*/*:b.service`,
+  failure,
+});
 const PID_FILE: WatchTarget = { kind: "pidFile", file: "/run/pid" };
 const EXITED = /^process \d+ exited$/;
 const EVER = [{ fromMs: 0, toMs: Number.MAX_SAFE_INTEGER }];
 
 // Skipped without root and private namespaces
-describe.runIf(CAN_UNSHARE)("a watch reports only its own failure", () => {
+describe.runIf(CAN_UNSHARE)("a watch reports only its own event", () => {
   test.for<[string, Trial, RegExp]>([
     ["IPv4", address("10.9.0.1", "ip address flush a0"), /^address 10.9.0.1 was removed$/],
     ["IPv6", address("FD00:0::01", "ip -6 address flush a0"), /^address fd00::1 was removed$/],
@@ -59,6 +67,9 @@ describe.runIf(CAN_UNSHARE)("a watch reports only its own failure", () => {
     ["without a pidfd", { ...daemon(PID_FILE, "sleep 900"), hasNoKoffi: true }, EXITED],
     ["the environment", daemon(DAEMONS, "OCF_RESOURCE_INSTANCE=it sleep 900"), EXITED],
     ["the start time", daemon({ ...DAEMONS, launches: EVER }, "env -i sleep 900"), EXITED],
+    ["a new unit", appearance(`${UNIT_LINK}a.service`), /^a.service$/],
+    ["a new mount", appearance("mount -t tmpfs m /run/m"), /^\/run\/m\/$/],
+    ["a new address", appearance("ip address add fd00::2/64 dev a0 nodad"), /^FD00:0::2$/],
   ])("%s", async ([, trial, event]) => {
     const node = [process.execPath, "--conditions=@quorate/source", "-e", IN_THREAD, PROGRAM];
     const before = `mount -t tmpfs run /run; ${trial.before}`;

@@ -1,6 +1,7 @@
 /** Watches resources through the kernel. Implements the `WatchPort` interface. Source: ADR 0036. */
+import { resolve as resolvePath } from "node:path";
 import { type ResourceId, reasonOf } from "@quorate/core";
-import type { WatchPort, WatchTarget } from "@quorate/executor";
+import type { Appearances, WatchPort, WatchTarget } from "@quorate/executor";
 import { AGENT_PATH } from "@quorate/ocf";
 import {
   type KernelEvents,
@@ -12,6 +13,7 @@ import { AddressEvents } from "./address-events.ts";
 import { DaemonFinder, type FoundProcess } from "./daemon-finder.ts";
 import { MountEvents } from "./mount-events.ts";
 import { ProcessExits } from "./process-exits.ts";
+import { canonicalAddress } from "./route-messages.ts";
 import { UnitEvents } from "./unit-events.ts";
 import type { SourceContext, Subscriber } from "./watch-source.ts";
 
@@ -23,6 +25,8 @@ export interface WatchOptions {
 }
 
 export interface Watches extends WatchPort {
+  /** Reports each of these names whenever it appears. Resolves when the watch is set up. */
+  watchAppearances(wanted: Appearances, subscriber: Subscriber): Promise<void>;
   close(): void;
 }
 
@@ -60,7 +64,12 @@ export function createWatches({
     },
     end: end.signal,
   };
-  const subscribe = createSources(context, log);
+  const sources = {
+    addresses: new AddressEvents(context),
+    mounts: new MountEvents(context),
+    units: new UnitEvents(context),
+  };
+  const subscribe = createSubscribe(sources, context, log);
   const unwatch = (resource: ResourceId): void => {
     watches.get(resource)?.abort();
     watches.delete(resource);
@@ -83,6 +92,26 @@ export function createWatches({
       });
     },
     unwatch,
+    async watchAppearances({ units, directories, addresses }, { onEvent, signal }) {
+      const follow = async (
+        kind: keyof Sources,
+        names: ReadonlyMap<string | null, readonly string[]>,
+      ): Promise<void> => {
+        const report = (name: string): void => names.get(name)?.forEach((one) => onEvent(one));
+        if (names.size === 0) return;
+        await sources[kind]
+          .followAppearances({ onEvent: report, signal })
+          .catch((error: unknown) => context.warn(`cannot watch for new ${kind}`, error));
+      };
+      await Promise.all([
+        follow("units", Map.groupBy(units, String)),
+        follow(
+          "mounts",
+          Map.groupBy(directories, (path) => resolvePath("/", path)),
+        ),
+        follow("addresses", Map.groupBy(addresses, canonicalAddress)),
+      ]);
+    },
     close() {
       for (const resource of watches.keys()) unwatch(resource);
       end.abort();
@@ -102,10 +131,14 @@ const PLURALS: Readonly<Record<WatchTarget["kind"], string>> = {
 type Subscribe = (resource: ResourceId, target: WatchTarget, to: Subscriber) => Promise<void>;
 
 /** Each source opens its descriptors when it is first needed. */
-function createSources(context: SourceContext, log: Logger): Subscribe {
-  const addresses = new AddressEvents(context);
-  const mounts = new MountEvents(context);
-  const units = new UnitEvents(context);
+interface Sources {
+  readonly addresses: AddressEvents;
+  readonly mounts: MountEvents;
+  readonly units: UnitEvents;
+}
+
+function createSubscribe(sources: Sources, context: SourceContext, log: Logger): Subscribe {
+  const { addresses, mounts, units } = sources;
   const finder = new DaemonFinder(context);
   const exits = new ProcessExits(context);
   return async (resource, target, subscriber) => {

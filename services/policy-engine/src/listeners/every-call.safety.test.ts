@@ -207,6 +207,7 @@ test("each call is allowed only for the expected callers", async () => {
     MembershipService Leave: -
     ExecutorService Submit: -
     ExecutorService WatchResults: -
+    ExecutorService WatchAppearances: -
     ExecutorService ListOperations: -
     FencingGatewayService Fence: -
     NotifierService Status: -"

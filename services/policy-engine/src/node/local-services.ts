@@ -1,8 +1,8 @@
 /**
  * Clients for the other services on this node: the membership service, which reports the reachable
- * peers, and the executor, which the policy-engine calls directly while there is no quorum.
+ * peers, and the executor, which the policy-engine calls directly for the patrol, and without quorum.
  */
-import type { EngineInput, ProxyHeartbeats } from "@quorate/policy-engine";
+import type { EngineInput, PatrolPorts, ProxyHeartbeats } from "@quorate/policy-engine";
 import { type NodeName, reasonOf } from "@quorate/core";
 import type { LocalRequest } from "@quorate/executor";
 import type { MembershipReport } from "@quorate/membership";
@@ -21,8 +21,10 @@ import {
   type ListOperationsRequestProto,
   type ListOperationsResponseProto,
   MembershipServiceClient,
+  type WatchAppearancesResponseProto,
   type WatchResponseProto,
   type WatchResultsResponseProto,
+  executorReplyFromProto,
   executorRequestToProto,
   membershipReportFromProto,
   operationResultFromProto,
@@ -35,14 +37,17 @@ export interface LocalServices {
   reportProgress(): void;
   seed(members: readonly NodeName[]): void;
   executeLocal(request: LocalRequest): void;
+  readonly patrol: PatrolPorts;
   /** Asks the executor for its recent agent runs. */
   listOperations(query: ListOperationsRequestProto): Promise<ListOperationsResponseProto>;
   close(): void;
 }
 
 const RETRY_MS = 100;
+const APPEARANCES_RETRY_MS = 1_000;
 const CALL_TIMEOUT_MS = 1_000;
 const LIST_TIMEOUT_MS = 3_000;
+const LOOK_TIMEOUT_MS = 3_000;
 const PROGRESS_MS = 500;
 
 export interface LocalServicesOptions {
@@ -80,6 +85,7 @@ export function createLocalServices({
     serviceAddress(config.paths.run, "executor"),
   );
   const closers: (() => void)[] = [];
+  let appearances: { close(): void } | null = null;
   let members: readonly NodeName[] = [];
   let peers: MembershipReport["peers"] = [];
 
@@ -157,10 +163,33 @@ export function createLocalServices({
       const message = { request: executorRequestToProto(request) };
       logFailure(request.kind, unaryCall(executor, "submit", message, CALL_TIMEOUT_MS));
     },
+    patrol: {
+      look(request, onReply) {
+        const message = { request: executorRequestToProto(request) };
+        const answered = unaryCall(executor, "submit", message, LOOK_TIMEOUT_MS).then(({ reply }) =>
+          onReply(executorReplyFromProto(reply)),
+        );
+        logFailure(request.kind, answered);
+      },
+      watch({ units, directories, addresses }, onAppeared) {
+        const wanted = {
+          units: [...units],
+          directories: [...directories],
+          addresses: [...addresses],
+        };
+        appearances?.close();
+        appearances = followStream<WatchAppearancesResponseProto>({
+          open: () => executor.watchAppearances(wanted),
+          onMessage: ({ name }) => onAppeared(name),
+          retryMs: APPEARANCES_RETRY_MS,
+        });
+      },
+    },
     listOperations: (query) => unaryCall(executor, "listOperations", query, LIST_TIMEOUT_MS),
     close() {
       proxy.stop();
       for (const close of closers) close();
+      appearances?.close();
       liveness.close();
       membership.close();
       executor.close();

@@ -160,7 +160,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     checkReadiness,
     checkCopies,
   };
-  const started = startTasks(options, { ...shared, machineTasks });
+  const started = startTasks(options, { ...shared, machineTasks, patrol: localServices.patrol });
   await serveApi(options, { ...shared, ...started, requests, decisions, preflight, keys });
   const metricsListener = await metrics?.open(
     started.status,

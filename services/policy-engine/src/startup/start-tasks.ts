@@ -39,11 +39,12 @@ import { type RollingParts, rollingPorts } from "../rolling/rolling-ports.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { BusConnection } from "./connect-bus.ts";
 import { readNetwork, writeDurable, writeNetwork } from "@quorate/runtime";
-import type { HostKeyPorts, NetworkFilePorts } from "@quorate/policy-engine";
+import type { HostKeyPorts, NetworkFilePorts, PatrolPorts } from "@quorate/policy-engine";
 
 export interface TaskParts
   extends RollingParts, Pick<BusConnection, "busConfig" | "busState" | "jetStreamFault"> {
   readonly loop: PolicyLoop;
+  readonly patrol: PatrolPorts;
   readonly checkReadiness: CheckReadiness;
   readonly checkCopies: () => Promise<readonly Copy[]>;
   readonly askGateway: FenceTestParts["askGateway"];
@@ -103,6 +104,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
         newId: randomUUID,
         askGateway: (gateway, request, onReply) => void ask(gateway, request).then(onReply),
       },
+      patrol: parts.patrol,
       networkFile: networkFile(options),
       hostKeys: hostKeyFiles(options),
       checkReplication: (onDone) => void parts.checkCopies().then(onDone),
