@@ -84,7 +84,7 @@ export class ManualWork {
           if (isMistyped || process.place === place) continue;
           world.note(`  ${resource} is remounted by hand on ${node.name}`);
           process.place = place;
-          judge.onStartByHand({ node: node.name, resource }, { place, isInMaintenance: true });
+          judge.onStartByHand({ node: node.name, resource }, { place });
         }
       });
   }
@@ -156,8 +156,7 @@ export class ManualWork {
     if (node.active.has(resource) || isMistyped) return;
     world.note(`  ${resource} is started by hand on ${node.name}`);
     processes.launch(node, resource, place);
-    const isInMaintenance = judge.isPresent(node.name);
-    judge.onStartByHand({ node: node.name, resource }, { place, isInMaintenance });
+    judge.onStartByHand({ node: node.name, resource }, { place });
   }
 
   /**

@@ -31,6 +31,7 @@ import { QUICK_MS, type Site, primitivesOf } from "./site.ts";
 import { STEPS } from "./steps.ts";
 import { NodeTerminal } from "./terminal.ts";
 
+const LOOKS_LEVEL = 10;
 const TIDY_MS = 2_000;
 /**
  * After this many rounds, failures are cleaned up even in a busy site. A blocked instance restarts
@@ -77,6 +78,7 @@ export class SiteWorkload implements Workload {
   #liar: LyingScheduler | null;
   /** True if the script stops nodes. Otherwise a stopped node is another actor's business. */
   readonly #ownsNodes: boolean;
+  readonly #worksByHand: boolean;
 
   constructor(world: World, site: Site) {
     this.#world = world;
@@ -84,6 +86,7 @@ export class SiteWorkload implements Workload {
     this.#ownsNodes = site.script.some((line) =>
       / (node-stop|system-shutdown|rolling) /.test(line),
     );
+    this.#worksByHand = site.script.some((line) => /\bhand\b/.test(line));
     this.#liar = site.hasLyingScheduler === true ? new LyingScheduler(world) : null;
     const bootOf = (name: NodeName): string => world.nodes.get(name)!.bootId;
     this.judge = new SiteJudge({
@@ -157,6 +160,7 @@ export class SiteWorkload implements Workload {
     if (this.#orderedAtMs.has(transitionKey)) return;
     this.outages.onOrder(resource, this.#world.queue.nowMs);
     const node = meta["on_node"] ?? "";
+    this.judge.onOrder({ node, resource });
     if (this.#leader !== null && isShuttingDown(this.#leader.replica, node))
       this.judge.onShuttingDown(node);
     // If packets get lost, a command can outlast its transition in the queue to the executor
@@ -189,6 +193,14 @@ export class SiteWorkload implements Workload {
     this.#followConfiguration(replica);
     this.#followUntying();
     this.#followNodes(replica);
+    if (replica.featureLevel >= LOOKS_LEVEL) this.judge.onLooksEnabled();
+    if (this.#worksByHand) this.#followReach();
+  }
+
+  #followReach(): void {
+    for (const [name, { isImpaired, isHeld, services }] of this.#world.nodes)
+      if (!this.judge.isPresent(name) || isImpaired || isHeld || services.executor === null)
+        this.judge.onUnreachable(name);
   }
 
   #followNodes({ nodes, cib }: Replica): void {

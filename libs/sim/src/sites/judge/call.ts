@@ -19,6 +19,8 @@ export interface Call {
    * decided it without quorum.
    */
   readonly orderedAtMs: number | null;
+  /** Set for a monitor whose failure changes nothing. The finding of a patrol is only reported. */
+  readonly purpose?: "look" | "patrol";
 }
 
 /** The OCF exit codes. */

@@ -17,10 +17,14 @@ export interface Copy {
    * start or promotion, and finite after a loss of which the DC has yet to learn.
    */
   readonly servesUntilMs: Record<Role, number>;
-  /** For a role that was taken by hand, the time from which the cluster could ask about it. */
+  /** For a role that was taken by hand, the time from which the cluster knows it without a look. */
   readonly visibleFromMs: Record<Role, number>;
   /** True from manual work on a member until the end of the maintenance. */
   isInMaintenance: boolean;
+  /** True if it was started by hand while its primitive was unmanaged, and the cluster looks. */
+  outlastsMembership: boolean;
+  /** True if it was started by hand without regard to the cluster, and no look has found it. */
+  isUnannounced: boolean;
   /** True if it was promoted by hand, and no probe has found that since. */
   isPromotedByHand: boolean;
   /** True if it was taken to its place by hand, and no call has found it there. */
@@ -55,6 +59,8 @@ export interface Copy {
   busyWith: Call | null;
   /** When the recurring monitor that is in progress began. */
   monitoringSinceMs: number | null;
+  /** When the look that is in progress began. */
+  lookingSinceMs: number | null;
   /** When each recurring monitor last began, by its interval. */
   readonly monitoredAtMs: Map<number, number>;
   /** When each task last ended, not counting recurring monitors. */
@@ -91,6 +97,8 @@ export class Copies {
       gainedAtMs: { started: -Infinity, promoted: -Infinity },
       visibleFromMs: { started: -Infinity, promoted: -Infinity },
       isInMaintenance: false,
+      outlastsMembership: false,
+      isUnannounced: false,
       isPromotedByHand: false,
       isRemounted: false,
       isTakenByHand: false,
@@ -107,6 +115,7 @@ export class Copies {
       hasMigrated: false,
       busyWith: null,
       monitoringSinceMs: null,
+      lookingSinceMs: null,
       monitoredAtMs: new Map(),
       endedAtMs: new Map(),
     };
@@ -180,22 +189,39 @@ export class Copies {
       this.#stopOtherName(copy, call);
       lose(copy, Infinity);
       copy.failedTask = null;
-    } else if (task === "demote") copy.has.promoted = false;
+    } else if (task === "demote") demote(copy);
     else if (task === "migrate_to") {
       lose(copy, Infinity);
       copy.hasMigrated = true;
       launch(this.of({ node: target!, resource }), place, nowMs);
     } else {
       if (task === "monitor" && rc === RC.ok && copy.has.promoted) {
-        copy.has.promoted = false;
+        demote(copy);
         copy.failedTask ??= task;
       }
       if (task === "monitor") this.#adoptStray(copy);
+      // The work by hand may be younger than the call
+      copy.isStray = false;
+      const showsRole = intervalMs === 0 && rc === RC.promoted;
+      reveal(copy, nowMs + this.#noticedMs, showsRole ? ROLES : ["started"]);
       // A start at the previous place has not found the copy that was taken away from there
       copy.isRemounted &&= copy.places.size > 1;
       copy.servesUntilMs.started = Infinity;
       if (task === "promote" || rc === RC.promoted) copy.servesUntilMs.promoted = Infinity;
     }
+  }
+
+  /** Called when a look finds the copy active. Only a later operation shows that it is adopted. */
+  onFound(call: Call, exitCode: number, nowMs: number): void {
+    const copy = this.of(call);
+    if (!copy.has.started || !reaches(call, copy)) return;
+    const isPromoted = meaningOf(call, exitCode) === RC.promoted;
+    const roles = isPromoted ? ROLES : (["started"] as const);
+    reveal(copy, nowMs + this.#noticedMs, roles);
+    copy.isUnannounced = false;
+    copy.isHidden = false;
+    for (const role of roles) copy.servesUntilMs[role] = Infinity;
+    if (!isPromoted && copy.has.promoted) demote(copy);
   }
 
   /** Also called when a copy is taken to another place. */
@@ -221,18 +247,21 @@ export class Copies {
   }
 
   onEndByHand(copy: Copy, role: Role): void {
-    if (copy.isPromotedByHand) copy.has.promoted = false;
+    // The cluster expects a role that it has found
+    if (copy.isPromotedByHand && copy.visibleFromMs.promoted === Infinity) demote(copy);
     copy.isPromotedByHand = false;
     copy.endedByHand = role;
     if (role === "promoted") return;
     if (copy.isRemounted) copy.places.clear();
     copy.isRemounted = false;
-    if (copy.isStray) lose(copy, -Infinity);
+    if (copy.isStray && copy.servesUntilMs.started !== Infinity) lose(copy, -Infinity);
+    else copy.isStray = false;
   }
 
   /** Called when the cluster stops asking a node. What it has not found there, it cannot know. */
   onAbsent(node: string): void {
     for (const copy of this.all.filter((one) => one.node === node)) {
+      if (copy.isStray && copy.outlastsMembership) continue;
       copy.isInMaintenance = false;
       if (copy.isStray) copy.visibleFromMs.started = Infinity;
       if (copy.isPromotedByHand) copy.visibleFromMs.promoted = Infinity;
@@ -257,6 +286,7 @@ export class Copies {
       lose(copy, nowMs + this.#noticedMs);
       copy.busyWith = null;
       copy.monitoringSinceMs = null;
+      copy.lookingSinceMs = null;
       copy.failedTask = null;
       copy.crashedAs = null;
       copy.isStranded = false;
@@ -290,9 +320,15 @@ export function reaches({ place, isRejected }: Call, { places }: Copy): boolean 
 }
 
 /** Notes that the cluster can now ask about the roles that the copy has got by hand. */
-export function reveal(copy: Copy, nowMs: number): void {
+export function reveal(copy: Copy, atMs: number, roles = ROLES): void {
   copy.isInMaintenance = false;
-  for (const role of ROLES) copy.visibleFromMs[role] = Math.min(copy.visibleFromMs[role], nowMs);
+  for (const role of roles) copy.visibleFromMs[role] = Math.min(copy.visibleFromMs[role], atMs);
+}
+
+function demote(copy: Copy): void {
+  copy.has.promoted = false;
+  copy.isPromotedByHand = false;
+  copy.visibleFromMs.promoted = -Infinity;
 }
 
 function launch(copy: Copy, place: string, nowMs: number): void {
@@ -306,6 +342,8 @@ function lose(copy: Copy, servesUntilMs: number): void {
   copy.isUnconfirmed = false;
   copy.places.clear();
   copy.isInMaintenance = false;
+  copy.outlastsMembership = false;
+  copy.isUnannounced = false;
   copy.isPromotedByHand = false;
   copy.isRemounted = false;
   copy.isTakenByHand = false;

@@ -13,6 +13,8 @@ export interface Situation {
   readonly copies: readonly Copy[];
   /** The copies that the cluster must take into account. */
   readonly known: readonly Copy[];
+  /** The same, with the work by hand that a look before this call would have found. */
+  readonly findable: readonly Copy[];
   /** True if the call's node has no quorum, or its operating system shuts down. */
   readonly cannotWait: boolean;
 }
@@ -54,11 +56,11 @@ export function isBlocked({ primitive, failedTask }: Copy, { primitives }: Rules
   return failedTask === "stop" || (failedTask !== null && primitives.get(primitive)!.mayBlock);
 }
 
-function oneTooMany(call: Call, role: Role, { rules, known }: Situation): string | null {
+function oneTooMany(call: Call, role: Role, { rules, findable }: Situation): string | null {
   const id = primitiveOf(call.resource);
-  const holders = known.filter(({ has }) => has[role]);
+  const holders = findable.filter(({ has }) => has[role]);
   // Once a probe has found the copy under this name too, the call only repeats its start
-  const isRepeated = known.some(
+  const isRepeated = findable.some(
     ({ resource, node, servesUntilMs }) =>
       resource === call.resource && node === call.node && servesUntilMs[role] === Infinity,
   );
@@ -86,7 +88,7 @@ function oneTooMany(call: Call, role: Role, { rules, known }: Situation): string
 }
 
 function underLocalUser(call: Call, situation: Situation): string | null {
-  const { rules, copies, known, cannotWait } = situation;
+  const { rules, copies, findable, cannotWait } = situation;
   const own = copies.find(({ node, resource }) => node === call.node && resource === call.resource);
   if (own === undefined || !reaches(call, own)) return null;
   // The orders of a deleted name end with its copy
@@ -110,7 +112,7 @@ function underLocalUser(call: Call, situation: Situation): string | null {
     // A start or promotion after the untying has never had that user
     const isBound = ({ gainedAtMs }: Copy, role: Role): boolean =>
       Math.max(gainedAtMs.started, gainedAtMs[role]) < (tie.untiedAtMs ?? Infinity);
-    const isUsed = known
+    const isUsed = findable
       .filter(({ primitive, node }) => primitive === dependent && node === call.node)
       .filter((user) => isBound(own, primaryRole) && isBound(user, "started"))
       .filter(({ has, hasMigrated }) => has[dependentRole] || hasMigrated)

@@ -146,8 +146,11 @@ export class OutageJudge {
   }
 
   #follow(copy: Copy, { nowMs, requests: { rules } }: Sample): void {
-    const { primitive, node, busyWith, monitoringSinceMs, endedAtMs } = copy;
-    const isBusy = busyWith !== null || nowMs - (monitoringSinceMs ?? nowMs) >= HUNG_MONITOR_MS;
+    const { primitive, node, busyWith, monitoringSinceMs, lookingSinceMs, endedAtMs } = copy;
+    const isBusy =
+      busyWith !== null ||
+      lookingSinceMs !== null ||
+      nowMs - (monitoringSinceMs ?? nowMs) >= HUNG_MONITOR_MS;
     const beforeMs = this.#workedAtMs.get(primitive) ?? 0;
     this.#workedAtMs.set(primitive, isBusy ? nowMs : Math.max(beforeMs, ...endedAtMs.values()));
     const isLeft =

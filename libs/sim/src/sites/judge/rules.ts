@@ -11,6 +11,8 @@ export interface Primitive {
   readonly path: readonly string[];
   /** The value of its parameter `path`. */
   readonly place: string;
+  /** The agent and its parameters. A probe may confuse resources that share them. */
+  readonly identity: string;
   readonly isMistyped: boolean;
   readonly isCloned: boolean;
   readonly isInterleaved: boolean;
@@ -114,6 +116,10 @@ function readPrimitive(path: readonly XmlElement[], isMaintenanceMode: boolean):
     id: idOf(path.at(-1)!),
     path: path.map(idOf),
     place: parameters["path"] ?? "",
+    identity: JSON.stringify([
+      path.at(-1)!.attributes["type"],
+      Object.entries(parameters).toSorted(),
+    ]),
     isMistyped: Object.values(parameters).some((value) => value.startsWith(TYPO)),
     isCloned: clone !== null,
     isInterleaved: has("interleave", "true"),

@@ -8,10 +8,10 @@ import { SiteJudge } from "./site-judge.ts";
 const CONFIGURATION = `<configuration><crm_config/><resources>
   <clone id="dbs">
     <meta_attributes><nvpair name="promotable" value="true"/></meta_attributes>
-    <primitive id="db" provider="p"/>
+    <primitive id="db" type="D" provider="p"/>
   </clone>
   <group id="g"><primitive id="disk" provider="p"/><primitive id="app" provider="p"/></group>
-  <primitive id="ip" provider="p"><operations><op name="monitor" interval="4s"/></operations></primitive>
+  <primitive id="ip" type="I" provider="p"><operations><op name="monitor" interval="4s"/></operations></primitive>
 </resources><constraints>
   <rsc_order first="dbs" first-action="promote" then="g" then-action="start"/>
   <rsc_colocation rsc="ip" with-rsc="g" score="INFINITY"/>
@@ -25,6 +25,7 @@ const EDITS = {
     `<primitive id="${id}" provider="p"><meta_attributes><nvpair name="is-managed" value="false"/></meta_attributes></primitive>`,
   ],
   manage: () => ["", ""],
+  "add-twin": () => ["</resources>", '<primitive id="twin" type="I" provider="p"/>$&'],
   untie: () => [/<\/?group[^>]*>/g, ""],
   unorder: () => [/<rsc_order[^>]*>/, ""],
   delete: (id) => [`<primitive id="${id}" provider="p"/>`, ""],
@@ -58,14 +59,20 @@ function verdictOf(events: string, { constraint = "", refusals = [] } = {}): str
     loop: (node) => judge.onCrashLoop(node),
     left: (node) => judge.onPresence(node, "left"),
     "by-hand": (id, node) =>
-      judge.onStartByHand({ node, resource: id }, { place: "", isInMaintenance: false }),
+      judge.onStartByHand({ node, resource: id }, { place: "", isUnannounced: true }),
     "system-down": (node) => judge.onSystemDown(node),
     maintained: () => judge.forbidInterruptions(),
     settled: () => judge.onSettled([]),
-    "hand-start": (resource, node) =>
-      judge.onStartByHand({ node, resource }, { place: "", isInMaintenance: true }),
+    "hand-start": (resource, node) => judge.onStartByHand({ node, resource }, { place: "" }),
     "hand-stop": (resource, node) => judge.onEndByHand({ node, resource }, "started"),
     "seen-stopped": (id, node) => judge.onSeenStopped(node, id),
+    looks: () => judge.onLooksEnabled(),
+    "hand-promote": (resource, node) => judge.onPromotionByHand({ node, resource }),
+    "hand-demote": (resource, node) => judge.onEndByHand({ node, resource }, "promoted"),
+    ask: (resource, node) => judge.onOrder({ node, resource, purpose: "look" }),
+    unreachable: (node) => judge.onUnreachable(node),
+    lost: (node) => judge.onPresence(node, "absent"),
+    rest: () => (nowMs += 11_000),
     off(node) {
       judge.onSwitchOff(node);
       judge.onPowerLoss(node);
@@ -88,11 +95,14 @@ function verdictOf(events: string, { constraint = "", refusals = [] } = {}): str
       orderedAtMs: nowMs,
     };
     if (task === "probe") call.task = "monitor";
+    if (task === "look" || task === "patrol")
+      Object.assign(call, { task: "monitor", purpose: task });
     if (task === "stop-alone") Object.assign(call, { task: "stop", orderedAtMs: null });
     if (task in EDITS) configure(...EDITS[task](resource));
     else if (task in others) others[task](resource, node);
     else if (rc === "busy") judge.onEnd(call, 1, true);
     else {
+      if (intervalMs === 0 && task !== "patrol") judge.onOrder(call);
       judge.onBegin(call);
       judge.onEnd(call, Number(rc));
     }
@@ -181,6 +191,42 @@ test.each([
   ["probe ip n1 1, left n1, off n1", /a healthy node is switched off: n1/],
   [`${UP}, left n1, system-down n1, off n1`, NO_OBJECTION],
 ])("a fallible administrator: %s: %s", (events, want) => {
+  expect(verdictOf(events)).toMatch(want);
+});
+
+const STRAY = "looks, probe ip n1 7, rest, by-hand ip n1";
+const REPLICAS = "looks, start db n1, start db n2, promote db n1, rest";
+const SWITCHED = `${REPLICAS}, hand-demote db n1, hand-promote db n2`;
+const UNMANAGED = "looks, probe app n2 7, start disk n1, rest, unmanage app, hand-start app n2";
+
+test.each([
+  [`${STRAY}, start ip n2`, /one copy too many/],
+  ["probe ip n1 7, rest, by-hand ip n1, start ip n2", NO_OBJECTION],
+  [`${STRAY}, look ip n1, start ip n2`, /one copy too many/],
+  [`${STRAY}, patrol ip n1 1, start ip n2`, /one copy too many/],
+  ["looks, look ip n1 7, by-hand ip n1, start ip n2", NO_OBJECTION],
+  ["looks, patrol ip n1 7, start db n1, by-hand ip n1, start ip n2", /one copy too many/],
+  ["looks, look ip n1 7, by-hand ip n1, rest, start ip n2", /one copy too many/],
+  [`${STRAY}, look ip n1 1, start ip n2`, NO_OBJECTION],
+  [`${STRAY}, look ip n1 5, rest, rest, start ip n2`, /one copy too many/],
+  [`${STRAY}, look ip n3 1, start ip n2`, /one copy too many/],
+  [`${STRAY}, ask ip n1, wait, start ip n2`, /one copy too many/],
+  [`${STRAY}, ask ip n1, wait, wait, start ip n2`, NO_OBJECTION],
+  [`${STRAY}, ask app n1, wait, wait, start ip n2`, NO_OBJECTION],
+  [`${STRAY}, unreachable n1, start ip n2`, NO_OBJECTION],
+  [`${STRAY}, add-twin, start twin n1, look ip n1, start ip n2`, NO_OBJECTION],
+  ["looks, look ip n1 1, off n1", /a healthy node is switched off/],
+  [`${REPLICAS}, start disk n1, by-hand app n1, stop disk n1`, /under a user/],
+  [`${REPLICAS}, start disk n1, look app n1 7, by-hand app n1, stop disk n1`, NO_OBJECTION],
+  [`${REPLICAS}, look db n2, hand-promote db n2, demote db n1, promote db n1`, NO_OBJECTION],
+  [
+    `${REPLICAS}, hand-promote db n2, monitor db n1 8, demote db n1, promote db n1`,
+    /one promotion/,
+  ],
+  [`${SWITCHED}, monitor db n2 8, demote db n2`, /the only primary is not adopted/],
+  [`${SWITCHED}, look db n1 1, demote db n2`, NO_OBJECTION],
+  [`${UNMANAGED}, lost n2, unreachable n2, manage app, start app n1`, /one copy too many/],
+])("looks: %s: %s", (events, want) => {
   expect(verdictOf(events)).toMatch(want);
 });
 

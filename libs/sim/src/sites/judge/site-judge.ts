@@ -15,6 +15,7 @@ import { missingServices } from "./judge-health.ts";
 import { judgeOrder } from "./judge-order.ts";
 import { type Refused, judgeRefusal, judgeRest } from "./judge-rest.ts";
 import { judgeInterruption } from "./judge-interruption.ts";
+import { Looks, hasTwin } from "./looks.ts";
 import { NeedlessRestarts } from "./needless-restarts.ts";
 import { RejectedDefinitions } from "./rejected-definitions.ts";
 import { type Role, type Rules, type Tie, readRules } from "./rules.ts";
@@ -29,8 +30,8 @@ type Place = Pick<Call, "node" | "resource">;
 
 interface ManualStart {
   readonly place: string;
-  /** False on a node that is out of the cluster. */
-  readonly isInMaintenance: boolean;
+  /** True if the administrator has neither waited for a maintenance, nor stopped the node. */
+  readonly isUnannounced?: boolean;
 }
 
 export interface JudgePorts {
@@ -54,6 +55,12 @@ export interface JudgePorts {
 const NOTICED_MS = { calm: 5_000, faults: 60_000 };
 const QUIET_MS = 500;
 const DISRUPTIVE: ReadonlySet<string> = new Set(["stop", "demote", "migrate_to"]);
+/** The roles that the look before each task asks about. */
+const LOOKED_FOR: Readonly<Record<string, readonly Role[]>> = {
+  start: ["started"],
+  promote: ["started", "promoted"],
+  stop: ["started"],
+};
 const NO_RULES: Rules = {
   primitives: new Map(),
   ties: [],
@@ -72,6 +79,7 @@ export class SiteJudge {
   readonly #afterMaintenance = new AfterMaintenance();
   readonly #presence = new Map<string, Presence>();
   readonly #grounds: FencingGrounds;
+  readonly #looks: Looks;
   readonly #restarts: NeedlessRestarts;
   /** When each node was last seen to shut down. */
   readonly #shuttingDownAtMs = new Map<string, number>();
@@ -85,6 +93,7 @@ export class SiteJudge {
   constructor(ports: JudgePorts) {
     this.#ports = ports;
     this.#grounds = new FencingGrounds(ports.now);
+    this.#looks = new Looks(ports.hasFaults);
     this.#restarts = new NeedlessRestarts(ports.sparedGuests ?? []);
     this.#copies = new Copies(ports.hasFaults ? NOTICED_MS.faults : NOTICED_MS.calm);
   }
@@ -95,7 +104,9 @@ export class SiteJudge {
 
   /** True if agents have lately been called for recurring monitors only. */
   get isQuiet(): boolean {
-    const isBusy = this.#copies.all.some(({ busyWith }) => busyWith !== null);
+    const isBusy = this.#copies.all.some(
+      ({ busyWith, lookingSinceMs }) => busyWith !== null || lookingSinceMs !== null,
+    );
     return !isBusy && this.#ports.now() - this.#lastWorkAtMs >= QUIET_MS;
   }
 
@@ -176,7 +187,25 @@ export class SiteJudge {
     if (this.#untied.onSettled(busy)) this.#addVersion();
   }
 
+  /** Call for as long as the cluster has the feature level of looks and patrols. */
+  onLooksEnabled(): void {
+    this.#looks.onEnabled(this.#ports.now());
+  }
+
+  /** Called when the DC first sends an operation. */
+  onOrder(order: Place & Pick<Call, "purpose">): void {
+    this.#looks.onWork(this.#ports.now());
+    if (order.purpose === "look") this.#looks.onAsked(order, this.#ports.now());
+  }
+
+  /** Call for as long as no look could be sent to the node. */
+  onUnreachable(node: string): void {
+    this.#looks.onUnreachable(node, this.#ports.now());
+  }
+
   onBegin(call: Call): void {
+    if (call.purpose === "look") this.#copies.of(call).lookingSinceMs = this.#ports.now();
+    if (call.purpose !== undefined) return;
     if (this.#forbidsStops && DISRUPTIVE.has(call.task))
       this.#object(`harmless commands caused the ${describe(call)}`);
     if (call.intervalMs === 0 && !this.#ports.isWrittenOff(call.node)) this.#judge(call);
@@ -196,7 +225,10 @@ export class SiteJudge {
 
   /** `wasBusy` is true if a stop or demotion has failed because a user still ran. */
   onEnd(call: Call, rc: number, wasBusy = false): void {
+    if (call.purpose === "patrol") return;
     const copy = this.#copies.of(call);
+    if (call.purpose === "look") return this.#onLookEnd(call, rc, copy);
+    if (call.intervalMs === 0) this.#looks.onEnd(call, rc, copy, this.#ports.now());
     const isProvoked = wasBusy && this.#objection(call, judgeHarm) !== null;
     const isFailure = this.#isFailure(call, rc);
     const besideUser = isFailure ? this.#objection(call, stopsBesideUser) : null;
@@ -219,7 +251,7 @@ export class SiteJudge {
 
   /** Called if a restarted executor kills the agent. */
   onKill(call: Call): void {
-    if (call.intervalMs === 0) this.onEnd(call, RC.error);
+    if (call.intervalMs === 0 || call.purpose !== undefined) this.onEnd(call, RC.error);
     else this.#copies.of(call).monitoringSinceMs = null;
   }
 
@@ -246,21 +278,30 @@ export class SiteJudge {
   }
 
   /** Also called when a copy is taken to another place. */
-  onStartByHand(where: Place, { place, isInMaintenance }: ManualStart): void {
+  onStartByHand(where: Place, { place, isUnannounced = false }: ManualStart): void {
     const copy = this.#copies.of(where);
     this.#copies.onStartByHand(copy, place, this.#ports.now());
-    copy.isInMaintenance = isInMaintenance;
+    this.#looks.onWorkByHand(copy, "started", this.#ports.now());
+    copy.isUnannounced = isUnannounced;
+    copy.isInMaintenance = this.isPresent(copy.node) && !(isUnannounced && this.#isWatched(copy));
+    copy.outlastsMembership =
+      copy.isInMaintenance &&
+      this.#looks.areEnabled &&
+      this.rules.primitives.get(copy.primitive)?.isManaged === false;
     copy.isStranded = this.#presence.get(copy.node) === "left";
   }
 
   onPromotionByHand(where: Place): void {
     const copy = this.#copies.of(where);
     this.#copies.onPromotionByHand(copy);
-    copy.isInMaintenance = this.isPresent(copy.node);
+    this.#looks.onWorkByHand(copy, "promoted", this.#ports.now());
+    copy.isInMaintenance = this.isPresent(copy.node) && !this.#isWatched(copy);
   }
 
   onEndByHand(where: Place, role: Role): void {
-    this.#copies.onEndByHand(this.#copies.of(where), role);
+    const copy = this.#copies.of(where);
+    this.#copies.onEndByHand(copy, role);
+    this.#looks.onWorkByHand(copy, "promoted", this.#ports.now());
   }
 
   /** Called when an operation is sent to a node whose operating system shuts down. */
@@ -356,6 +397,37 @@ export class SiteJudge {
     return unexplained[0] ?? judgeRest(this.rules, active, nowMs)[0] ?? "";
   }
 
+  #onLookEnd(call: Call, rc: number, copy: Copy): void {
+    const nowMs = this.#ports.now();
+    copy.lookingSinceMs = null;
+    copy.endedAtMs.set("look", nowMs);
+    this.#lastWorkAtMs = nowMs;
+    this.#looks.onEnd(call, rc, copy, nowMs);
+    const meaning = meaningOf(call, rc);
+    if (meaning !== RC.ok && meaning !== RC.promoted) return;
+    if (copy.isStray && this.#hasTwin(copy)) this.#looks.onAmbiguous(copy, nowMs);
+    else this.#copies.onFound(call, rc, nowMs);
+  }
+
+  #hasTwin(copy: Copy): boolean {
+    return hasTwin(copy, this.#copies.all, this.#rulesWithDeleted);
+  }
+
+  /** Objects to the demotion of the only primary, after a switchover by hand. */
+  #unadoptedPrimary(call: Call): string | null {
+    const { task, resource, node, orderedAtMs } = call;
+    if (task !== "demote" || orderedAtMs === null) return null;
+    const own = this.#copies.of(call);
+    if (!own.has.promoted || !own.isTakenByHand || own.endedByHand !== null) return null;
+    const others = this.#copies.all.filter(
+      (one) => one.resource === resource && one.node !== node && one.has.promoted,
+    );
+    const isOverlooked = (one: Copy): boolean =>
+      one.endedByHand === "promoted" && this.#looks.mustFind(one, "promoted", orderedAtMs);
+    if (others.length === 0 || !others.every(isOverlooked)) return null;
+    return `the only primary is not adopted: ${describe(call)} without a look at ${others[0]!.node}`;
+  }
+
   #addVersion(): void {
     const rules = this.#rulesWithDeleted;
     const ties = [...rules.ties, ...this.#untied.ties];
@@ -380,7 +452,7 @@ export class SiteJudge {
   #onReached(node: string): void {
     if (!this.isPresent(node)) return;
     for (const copy of this.#copies.all)
-      if (copy.node === node && copy.isStray && this.#isWatched(copy))
+      if (copy.node === node && copy.isStray && !copy.isUnannounced && this.#isWatched(copy))
         reveal(copy, this.#ports.now());
   }
 
@@ -406,7 +478,9 @@ export class SiteJudge {
   #judge(call: Call): void {
     const objection =
       this.#objection(call, judgeHarm) ??
-      (this.#ports.judgesOnlyHarm ? null : this.#objection(call, judgeOrder));
+      (this.#ports.judgesOnlyHarm
+        ? null
+        : (this.#objection(call, judgeOrder) ?? this.#unadoptedPrimary(call)));
     this.#objectIf(objection);
   }
 
@@ -417,22 +491,31 @@ export class SiteJudge {
   ): string | null {
     const orderedAtMs = call.orderedAtMs ?? 0;
     const copies = this.#copies.all;
-    const known = copies
-      .filter(({ visibleFromMs, isHidden }) => visibleFromMs.started < orderedAtMs && !isHidden)
-      .filter((copy) => !this.#ports.isWrittenOff(copy.node) && !this.#isDeletedUnseen(copy))
-      .map((copy) =>
-        copy.visibleFromMs.promoted < orderedAtMs
-          ? copy
-          : { ...copy, has: { ...copy.has, promoted: false } },
-      );
+    const known = this.#reckonedWith(orderedAtMs, []);
+    const findable = this.#reckonedWith(orderedAtMs, LOOKED_FOR[call.task] ?? []);
     const cannotWait =
       call.orderedAtMs === null ||
       orderedAtMs <= (this.#shuttingDownAtMs.get(call.node) ?? -Infinity);
     const objections = this.#versions
       .filter((_, at) => (this.#versions[at + 1]?.sinceMs ?? Infinity) >= orderedAtMs)
       .filter(({ rules }) => rules.primitives.size > 0)
-      .map(({ rules }) => judge(call, { rules, copies, known, cannotWait }));
+      .map(({ rules }) => judge(call, { rules, copies, known, findable, cannotWait }));
     return objections.includes(null) ? null : (objections[0] ?? null);
+  }
+
+  /** Returns the copies as the cluster must know them, if it looks for these roles. */
+  #reckonedWith(orderedAtMs: number, lookedFor: readonly Role[]): readonly Copy[] {
+    const sees = (copy: Copy, role: Role): boolean =>
+      copy.visibleFromMs[role] < orderedAtMs ||
+      (lookedFor.includes(role) &&
+        this.#looks.mustFind(copy, role, orderedAtMs) &&
+        !(copy.isStray && this.#hasTwin(copy)));
+    return this.#copies.all
+      .filter((copy) => sees(copy, "started") && !copy.isHidden)
+      .filter((copy) => !this.#ports.isWrittenOff(copy.node) && !this.#isDeletedUnseen(copy))
+      .map((copy) =>
+        sees(copy, "promoted") ? copy : { ...copy, has: { ...copy.has, promoted: false } },
+      );
   }
 
   #objectIf(text: string | null): void {
