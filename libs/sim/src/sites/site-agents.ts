@@ -127,7 +127,8 @@ export class SiteAgents {
       if (fails && task === "start" && process !== undefined) process.isBroken = true;
       if (!fails) this.#writeAttributes(node, operation);
       if (intervalMs === 0 || rc !== operation.targetRc) this.#world.note(`  < ${text}: ${rc}`);
-      this.#judge.onEnd(call, rc, isBusy);
+      const cause = spoiling === "hang" ? "timeout" : null;
+      this.#judge.onEnd(call, rc, isBusy ? "busy" : cause);
       const outcome: RunOutcome = {
         status: spoiling === "hang" ? "timeout" : "done",
         rc: spoiling === "late" ? RC.error : rc,

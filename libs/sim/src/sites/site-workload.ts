@@ -170,7 +170,7 @@ export class SiteWorkload implements Workload {
   }
 
   onInterrupted(node: NodeName, { resource, task, intervalMs }: Operation): void {
-    if (intervalMs === 0) this.judge.onFailure({ node, resource, task });
+    if (intervalMs === 0) this.judge.onResultLost({ node, resource, task });
   }
 
   onScheduled(graph: Graph): Graph {

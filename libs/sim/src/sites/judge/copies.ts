@@ -211,6 +211,14 @@ export class Copies {
     }
   }
 
+  /** Called instead of `onEnd` for a failed probe after which the copy counts as absent. */
+  onFruitlessProbe(call: Call, nowMs: number): void {
+    const copy = this.of(call);
+    copy.busyWith = null;
+    copy.endedAtMs.set(call.task, nowMs);
+    copy.isHidden = copy.isStray;
+  }
+
   /** Called when a look finds the copy active. Only a later operation shows that it is adopted. */
   onFound(call: Call, exitCode: number, nowMs: number): void {
     const copy = this.of(call);

@@ -24,9 +24,9 @@ export class RejectedDefinitions {
   /** True for the rejected stop of a definition that has never run. */
   explains(call: Call, rc: number): boolean {
     if (call.task !== "stop" || !CANNOT_RUN.has(rc)) return false;
-    if (call.isRejected) return true;
     const key = keyOf(call);
-    return this.#rejected.get(`${call.node} ${call.resource}`) === key && !this.#accepted.has(key);
+    if (this.#accepted.has(key)) return false;
+    return call.isRejected || this.#rejected.get(`${call.node} ${call.resource}`) === key;
   }
 }
 

@@ -8,10 +8,10 @@ import { SiteJudge } from "./site-judge.ts";
 const CONFIGURATION = `<configuration><crm_config/><resources>
   <clone id="dbs">
     <meta_attributes><nvpair name="promotable" value="true"/></meta_attributes>
-    <primitive id="db" type="D" provider="p"/>
+    <primitive id="db" type="db" provider="p"/>
   </clone>
-  <group id="g"><primitive id="disk" provider="p"/><primitive id="app" provider="p"/></group>
-  <primitive id="ip" type="I" provider="p"><operations><op name="monitor" interval="4s"/></operations></primitive>
+  <group id="g"><primitive id="disk" type="disk" provider="p"/><primitive id="app" type="app" provider="p"/></group>
+  <primitive id="ip" type="ip" provider="p"><operations><op name="monitor" interval="4s"/></operations></primitive>
 </resources><constraints>
   <rsc_order first="dbs" first-action="promote" then="g" then-action="start"/>
   <rsc_colocation rsc="ip" with-rsc="g" score="INFINITY"/>
@@ -21,14 +21,19 @@ const REMOTE_USER = "start db n1, start db n2, promote db n2, start disk n1";
 
 const EDITS = {
   unmanage: (id) => [
-    `<primitive id="${id}" provider="p"/>`,
-    `<primitive id="${id}" provider="p"><meta_attributes><nvpair name="is-managed" value="false"/></meta_attributes></primitive>`,
+    `<primitive id="${id}" type="${id}" provider="p"/>`,
+    `<primitive id="${id}" type="${id}" provider="p"><meta_attributes><nvpair name="is-managed" value="false"/></meta_attributes></primitive>`,
   ],
   manage: () => ["", ""],
-  "add-twin": () => ["</resources>", '<primitive id="twin" type="I" provider="p"/>$&'],
+  "add-twin": () => ["</resources>", '<primitive id="twin" type="ip" provider="p"/>$&'],
+  "fence-unmanaged": () => [
+    '<operations><op name="monitor"',
+    '<meta_attributes><nvpair name="is-managed" value="false"/></meta_attributes>$& on-fail="fence"',
+  ],
+  "fence-managed": () => ['<op name="monitor"', '$& on-fail="fence"'],
   untie: () => [/<\/?group[^>]*>/g, ""],
   unorder: () => [/<rsc_order[^>]*>/, ""],
-  delete: (id) => [`<primitive id="${id}" provider="p"/>`, ""],
+  delete: (id) => [`<primitive id="${id}" type="${id}" provider="p"/>`, ""],
   rename: (id) => [`id="${id}"`, `id="${id}-renamed"`],
 };
 
@@ -97,10 +102,11 @@ function verdictOf(events: string, { constraint = "", refusals = [] } = {}): str
     if (task === "probe") call.task = "monitor";
     if (task === "look" || task === "patrol")
       Object.assign(call, { task: "monitor", purpose: task });
+    if (task === "also-stop") Object.assign(call, { task: "stop", orderedAtMs: nowMs - 100 });
     if (task === "stop-alone") Object.assign(call, { task: "stop", orderedAtMs: null });
     if (task in EDITS) configure(...EDITS[task](resource));
     else if (task in others) others[task](resource, node);
-    else if (rc === "busy") judge.onEnd(call, 1, true);
+    else if (rc === "busy") judge.onEnd(call, 1, "busy");
     else {
       if (intervalMs === 0 && task !== "patrol") judge.onOrder(call);
       judge.onBegin(call);
@@ -167,10 +173,7 @@ test.each([
   ["start ip n1 6 typo, stop ip n1 6 typo, off n1", /n1, after the rejected stop of ip/],
   ["start ip n1 6 typo, stop ip n1 6 typo, probe ip n1 7, start ip n2", NO_OBJECTION],
   ["start ip n1 5, stop ip n1 5, off n1", /n1, after the rejected stop of ip/],
-  ["start ip n2, stop ip n2, start ip n1 5, stop ip n1 5, off n1", NO_OBJECTION],
-  ["start ip n1 5, stop ip n1 1, off n1", NO_OBJECTION],
   [`${SPARE}, stop app n2 1, off n2`, /n2, after the failed stop of app on n2, a spare/],
-  [`${PROBED}, probe app n2 1, stop app n2 1, off n2`, NO_OBJECTION],
   [`maintained, ${SPARE}, stop app n2`, NO_OBJECTION],
   [`maintained, ${SPARE}, stop app n1`, /the only copy gives way to a possible one on n2/],
   [`${MOVED}, manage app, probe app n1 7, stop app n1, start app n1`, /one copy too many/],
@@ -197,7 +200,7 @@ test.each([
 const STRAY = "looks, probe ip n1 7, rest, by-hand ip n1";
 const REPLICAS = "looks, start db n1, start db n2, promote db n1, rest";
 const SWITCHED = `${REPLICAS}, hand-demote db n1, hand-promote db n2`;
-const UNMANAGED = "looks, probe app n2 7, start disk n1, rest, unmanage app, hand-start app n2";
+const UNMANAGED = `${REPLICAS}, start disk n1, unmanage app, hand-start app n2`;
 
 test.each([
   [`${STRAY}, start ip n2`, /one copy too many/],
@@ -227,6 +230,32 @@ test.each([
   [`${SWITCHED}, look db n1 1, demote db n2`, NO_OBJECTION],
   [`${UNMANAGED}, lost n2, unreachable n2, manage app, start app n1`, /one copy too many/],
 ])("looks: %s: %s", (events, want) => {
+  expect(verdictOf(events)).toMatch(want);
+});
+
+const RAN = "start ip n2, stop ip n2";
+const FENCED = "start ip n2, stop ip n2 1, off n2, wait, wait";
+const OLD_FAILURE = "start ip n1, fence-unmanaged, monitor ip n1 7";
+
+test.each([
+  ["start ip n1 1, stop ip n1 1, off n1", /stop of ip on n1, which has never run/],
+  [`${RAN}, start ip n1 1, stop ip n1 1, off n1`, NO_OBJECTION],
+  [`${RAN}, start ip n1 2, stop ip n1 1, off n1`, /whose start was rejected/],
+  ["start ip n1, start ip n1 2, stop ip n1 2, off n1", NO_OBJECTION],
+  ["start ip n2, probe ip n1 1, stop ip n1 1, off n1", /which runs elsewhere/],
+  ["start ip n2, probe ip n1 1, stop ip n1 1, stop ip n2, off n1", /which runs elsewhere/],
+  ["start ip n2, probe ip n1 1, stop ip n1 1, stop ip n2, stop ip n1 1, off n1", NO_OBJECTION],
+  ["start ip n1, probe ip n1 0 new, stop ip n1 0 new, also-stop ip n1 1, off n1", /former def/],
+  ["start ip n1, probe ip n1 0 new, stop ip n1 1 new, off n1", NO_OBJECTION],
+  [`${FENCED}, start ip n1 1, stop ip n1 1, off n1`, /which has cost a node already/],
+  [`${FENCED}, start ip n1, stop ip n1 1, off n1`, NO_OBJECTION],
+  [`${OLD_FAILURE}, hand-start ip n1, monitor ip n1, fence-managed, off n1`, /that has ended/],
+  [`${OLD_FAILURE}, fence-managed, probe ip n1 7, off n1`, NO_OBJECTION],
+  ["probe disk n1 7, probe app n1 1, stop app n1", /for want of its provider/],
+  ["by-hand disk n1, probe disk n1, probe app n1 1, stop app n1", NO_OBJECTION],
+  [`${UP}, stop app n1, stop disk n1, probe app n1 1, stop app n1`, NO_OBJECTION],
+  ["probe disk n1 7, unmanage app, manage app, probe app n1 1, stop app n1", NO_OBJECTION],
+])("failed stops: %s: %s", (events, want) => {
   expect(verdictOf(events)).toMatch(want);
 });
 

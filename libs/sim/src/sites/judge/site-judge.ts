@@ -5,9 +5,10 @@
 import type { XmlElement } from "@quorate/cib";
 import { Violation } from "../../checks/violation.ts";
 import { AfterMaintenance } from "./after-maintenance.ts";
-import { type Call, RC, describe, meaningOf, originalName, primitiveOf } from "./call.ts";
+import { type Call, RC, describe, isProbe, meaningOf, originalName, primitiveOf } from "./call.ts";
 import { Copies, type Copy, reveal } from "./copies.ts";
 import { DeletedResources } from "./deleted-resources.ts";
+import { FailedStops } from "./failed-stops.ts";
 import { FencingGrounds } from "./fencing-grounds.ts";
 import { stopsBesideUser } from "./judge-availability.ts";
 import { type Situation, isManaged, judgeHarm } from "./judge-harm.ts";
@@ -16,8 +17,9 @@ import { judgeOrder } from "./judge-order.ts";
 import { type Refused, judgeRefusal, judgeRest } from "./judge-rest.ts";
 import { judgeInterruption } from "./judge-interruption.ts";
 import { Looks, hasTwin } from "./looks.ts";
+import { MissingProviders } from "./missing-providers.ts";
 import { NeedlessRestarts } from "./needless-restarts.ts";
-import { RejectedDefinitions } from "./rejected-definitions.ts";
+import { OldFailures } from "./old-failures.ts";
 import { type Role, type Rules, type Tie, readRules } from "./rules.ts";
 import { UntiedResources } from "./untied-resources.ts";
 
@@ -27,6 +29,9 @@ import { UntiedResources } from "./untied-resources.ts";
 export type Presence = "present" | "absent" | "left";
 
 type Place = Pick<Call, "node" | "resource">;
+
+/** `busy` is a stop or demotion that has failed because a user still ran. */
+export type FailureCause = "busy" | "timeout";
 
 interface ManualStart {
   readonly place: string;
@@ -75,7 +80,9 @@ export class SiteJudge {
   readonly #versions: { readonly sinceMs: number; readonly rules: Rules }[] = [];
   readonly #deleted = new DeletedResources();
   readonly #untied = new UntiedResources();
-  readonly #rejected = new RejectedDefinitions();
+  readonly #stops = new FailedStops();
+  readonly #oldFailures = new OldFailures();
+  readonly #providers = new MissingProviders();
   readonly #afterMaintenance = new AfterMaintenance();
   readonly #presence = new Map<string, Presence>();
   readonly #grounds: FencingGrounds;
@@ -178,6 +185,7 @@ export class SiteJudge {
     this.#rulesWithDeleted = this.#deleted.onChange(change);
     this.#untied.onChange(change, this.#ports.now());
     this.#afterMaintenance.onChange(change, this.#ports.now());
+    for (const rules of [before, this.#rules]) this.#providers.onRules(rules, this.#ports.now());
     this.#addVersion();
     this.#revealManualWork();
   }
@@ -218,48 +226,62 @@ export class SiteJudge {
       this.#objectIf(judgeInterruption(call, copy, this.#copies.all));
     this.#objectIf(this.#restarts.judge(call, copy));
     const missingStop = this.#afterMaintenance.onBegin(call, copy, this.rules);
-    if (!this.#ports.judgesOnlyHarm) this.#objectIf(missingStop);
+    if (!this.#ports.judgesOnlyHarm)
+      this.#objectIf(missingStop ?? this.#providers.judge(call, copy, this.rules, this.copies));
     if (call.intervalMs === 0 && call.orderedAtMs !== null) this.#onReached(call.node);
     this.#copies.onBegin(call, this.#ports.now());
   }
 
-  /** `wasBusy` is true if a stop or demotion has failed because a user still ran. */
-  onEnd(call: Call, rc: number, wasBusy = false): void {
+  onEnd(call: Call, rc: number, cause: FailureCause | null = null): void {
     if (call.purpose === "patrol") return;
+    const nowMs = this.#ports.now();
     const copy = this.#copies.of(call);
     if (call.purpose === "look") return this.#onLookEnd(call, rc, copy);
-    if (call.intervalMs === 0) this.#looks.onEnd(call, rc, copy, this.#ports.now());
-    const isProvoked = wasBusy && this.#objection(call, judgeHarm) !== null;
+    if (call.intervalMs === 0) this.#looks.onEnd(call, rc, copy, nowMs);
+    const isProvoked = cause === "busy" && this.#objection(call, judgeHarm) !== null;
     const isFailure = this.#isFailure(call, rc);
-    const besideUser = isFailure ? this.#objection(call, stopsBesideUser) : null;
-    this.#copies.onEnd(call, rc, this.#ports.now());
+    const falseGround = isFailure ? this.#falseGround(call, rc, copy) : null;
+    const isAbsent =
+      isFailure &&
+      isProbe(call) &&
+      cause !== "timeout" &&
+      this.#providers.explains(copy, this.rules, this.copies);
+    if (isAbsent) this.#copies.onFruitlessProbe(call, nowMs);
+    else this.#copies.onEnd(call, rc, nowMs);
+    // A probe ends the block that follows a rejected start
+    if (isProbe(call) && rc === RC.notRunning && this.#stops.wasOnlyRejected(copy))
+      copy.failedTask = null;
+    this.#providers.onEnd(copy, { isAbsent });
     this.#afterMaintenance.onEnd(call, rc, copy);
-    this.#rejected.onEnd(call, rc);
+    this.#stops.onEnd(call, rc, copy);
+    if (call.task === "migrate_to")
+      this.#stops.onPossibleCopy(this.#copies.of({ ...call, node: call.target! }));
     this.#restarts.onEnd(call, rc);
+    if (call.task === "monitor") {
+      const isHealthy = !isFailure && rc !== RC.notRunning;
+      this.#oldFailures.onMonitor(call, copy, { isHealthy, isManaged: this.#isWatched(copy) });
+    }
     if (isProvoked) this.#grounds.onProvokedFailure(call.node, describe(call));
-    else if (this.#rejected.explains(call, rc))
-      this.#grounds.onFalseGround(call.node, `the rejected ${describe(call)}`);
     else if (isFailure && this.#afterMaintenance.isFailedSpare(copy))
       this.#grounds.onFalseGround(call.node, `the failed ${describe(call)}, a spare`);
-    else if (besideUser !== null)
-      this.#grounds.onFalseGround(call.node, `the failed ${describe(call)} ${besideUser}`);
-    else if (isFailure) this.onFailure(call);
+    else if (falseGround !== null) this.#grounds.onFalseGround(call.node, falseGround);
+    else if (isFailure) this.#onFailure(call);
     if (call.intervalMs > 0) return;
-    this.#lastWorkAtMs = this.#ports.now();
+    this.#lastWorkAtMs = nowMs;
     this.#revealManualWork();
   }
 
   /** Called if a restarted executor kills the agent. */
   onKill(call: Call): void {
-    if (call.intervalMs === 0 || call.purpose !== undefined) this.onEnd(call, RC.error);
+    if (call.intervalMs === 0 || call.purpose !== undefined) this.onEnd(call, RC.error, "timeout");
     else this.#copies.of(call).monitoringSinceMs = null;
   }
 
-  /** Also called for an operation whose result is lost with its executor. */
-  onFailure({ node, resource, task }: Pick<Call, "node" | "resource" | "task">): void {
-    this.#restarts.onFailure({ resource, task });
-    const primitive = this.#versions.at(-1)?.rules.primitives.get(primitiveOf(resource));
-    if (primitive?.fatalTasks.includes(task) ?? task === "stop") this.onFenceRequest(node);
+  /** Called for an operation whose result is lost with its executor. */
+  onResultLost(call: Place & Pick<Call, "task">): void {
+    if (call.task !== "stop" && call.task !== "monitor")
+      this.#stops.onPossibleCopy(this.#copies.of(call));
+    this.#onFailure({ ...call, intervalMs: 0 });
   }
 
   /** The cleanup of a deleted resource is the request to forget it, even if it runs. */
@@ -274,6 +296,7 @@ export class SiteJudge {
   /** Called when the administrator finds no process of the primitive, and tells the cluster so. */
   onSeenStopped(node: string, id: string): void {
     this.#copies.onSeenStopped(node, id);
+    this.#stops.forget(this.copies.filter((copy) => copy.node === node && copy.primitive === id));
     this.#afterMaintenance.forget((copy) => copy.node === node && copy.primitive === id);
   }
 
@@ -362,6 +385,8 @@ export class SiteJudge {
           !this.rules.primitives.get(one.primitive)?.isCloned,
       ),
     };
+    if (this.#oldFailures.justifyFencing(node)) this.#grounds.allow(node);
+    this.#stops.onSwitchOff(node, this.#ports.now());
     const objection =
       this.#grounds.provocation(node) ?? (hasFaults ? null : this.#grounds.onSwitchOff(node, load));
     this.#objectIf(objection);
@@ -375,7 +400,9 @@ export class SiteJudge {
   }
 
   onPowerLoss(node: string): void {
-    this.#rejected.onPowerLoss(node);
+    this.#stops.onPowerLoss(node);
+    this.#oldFailures.onPowerLoss(node);
+    this.#providers.onPowerLoss(node, this.#ports.now());
     this.#afterMaintenance.forget((copy) => copy.node === node);
     this.#grounds.onPowerLoss(node);
     this.#copies.onPowerLoss(node, this.#ports.now());
@@ -397,6 +424,28 @@ export class SiteJudge {
     return unexplained[0] ?? judgeRest(this.rules, active, nowMs)[0] ?? "";
   }
 
+  #onFailure(call: Place & Pick<Call, "task" | "intervalMs">): void {
+    const { node, resource, task, intervalMs } = call;
+    this.#restarts.onFailure({ resource, task });
+    const primitive = this.#versions.at(-1)?.rules.primitives.get(primitiveOf(resource));
+    if (!(primitive?.fatalTasks.includes(task) ?? task === "stop")) return;
+    const copy = this.#copies.of(call);
+    if (task === "stop") this.#stops.onFatal(copy);
+    if (intervalMs === 0 || primitive?.isManaged !== false) return this.onFenceRequest(node);
+    this.#oldFailures.onFailure(copy);
+    this.#grounds.onFalseGround(node, `a failure of ${resource} that has ended`);
+    this.#ports.onFatalFailure(node);
+  }
+
+  /** Describes a failure that must block its resource, or returns null. Call before `copy` shows it. */
+  #falseGround(call: Call, rc: number, copy: Copy): string | null {
+    if (call.task !== "stop") return null;
+    const scene = { rules: this.#rulesWithDeleted, copies: this.copies };
+    const besideUser = this.#objection(call, stopsBesideUser);
+    if (besideUser !== null) return `the failed ${describe(call)} ${besideUser}`;
+    return this.#stops.whyBlocked(call, rc, copy, scene);
+  }
+
   #onLookEnd(call: Call, rc: number, copy: Copy): void {
     const nowMs = this.#ports.now();
     copy.lookingSinceMs = null;
@@ -405,8 +454,9 @@ export class SiteJudge {
     this.#looks.onEnd(call, rc, copy, nowMs);
     const meaning = meaningOf(call, rc);
     if (meaning !== RC.ok && meaning !== RC.promoted) return;
-    if (copy.isStray && this.#hasTwin(copy)) this.#looks.onAmbiguous(copy, nowMs);
-    else this.#copies.onFound(call, rc, nowMs);
+    if (copy.isStray && this.#hasTwin(copy)) return this.#looks.onAmbiguous(copy, nowMs);
+    this.#copies.onFound(call, rc, nowMs);
+    if (copy.has.started) this.#stops.onRunning(call, copy);
   }
 
   #hasTwin(copy: Copy): boolean {
