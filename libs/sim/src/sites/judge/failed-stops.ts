@@ -87,7 +87,10 @@ export class FailedStops {
     if (this.#evidence.get(copy) === "failedProbe" && runsElsewhere(copy, orderedAtMs, scene))
       return `${stop}, which runs elsewhere`;
     if (this.#stoppedBy.get(copy) === orderedAtMs) return `${stop}, under a former definition`;
-    if ((this.#fencedAtMs.get(id) ?? Infinity) + FENCED_MS < orderedAtMs)
+    const fencedAtMs = this.#fencedAtMs.get(id) ?? Infinity;
+    // A single copy starts only after the DC has learned of the fencing
+    const isSuccessor = isSingle(copy, scene) && fencedAtMs < copy.gainedAtMs.started;
+    if (isSuccessor || fencedAtMs + FENCED_MS < orderedAtMs)
       return `${stop}, which has cost a node already`;
     return null;
   }
@@ -114,12 +117,9 @@ export class FailedStops {
 }
 
 /** True if a confirmed copy has run on another node since before this time. */
-function runsElsewhere(
-  { resource, primitive, node }: Copy,
-  sinceMs: number,
-  scene: Scene,
-): boolean {
-  if (scene.rules.primitives.get(primitive)?.isCloned !== false) return false;
+function runsElsewhere(copy: Copy, sinceMs: number, scene: Scene): boolean {
+  const { resource, node } = copy;
+  if (!isSingle(copy, scene)) return false;
   return scene.copies.some(
     (one) =>
       one.resource === resource &&
@@ -131,4 +131,8 @@ function runsElsewhere(
       !one.isStranded &&
       Math.max(one.gainedAtMs.started, one.endedAtMs.get("start") ?? 0) < sinceMs,
   );
+}
+
+function isSingle({ primitive }: Copy, { rules }: Scene): boolean {
+  return rules.primitives.get(primitive)?.isCloned === false;
 }
