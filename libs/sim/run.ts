@@ -5,7 +5,8 @@
  * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
  * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
  * [--slow-bmcs] [--wrong-outlets] [--crowded]
- * [--rolling] [--planned drill|cluster-stop] [--watches] [--workload sites|pairs|disks|guests|groups]
+ * [--rolling] [--planned drill|cluster-stop] [--watches] [--workload sites|pairs|disks|guests|careless|groups]
+ * [--episode NAME]
  * [--lying-scheduler] [--site FILE] [--shrink] [--verbose]`
  * runs one simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
@@ -16,6 +17,8 @@
  */
 import { readFileSync } from "node:fs";
 import {
+  CARELESS_EPISODES,
+  type CarelessEpisode,
   DEVICE_FAULTS,
   DIRECTED_MUTATIONS,
   type DeviceFault,
@@ -83,6 +86,7 @@ const values = readToolOptions({
   "random-options": { type: "boolean", default: false },
   "lasting-fault": { type: "string" },
   workload: { type: "string" },
+  episode: { type: "string" },
   "lying-scheduler": { type: "boolean", default: false },
   site: { type: "string" },
   shrink: { type: "boolean", default: false },
@@ -118,6 +122,8 @@ const lastingFault = oneOf("--lasting-fault", values["lasting-fault"], [
   "random",
 ] as const);
 const planned = oneOf("--planned", values.planned, ["drill", "cluster-stop"] as const);
+const episodes = Object.keys(CARELESS_EPISODES) as CarelessEpisode[];
+const episode = oneOf("--episode", values.episode, episodes);
 const site = chooseSite();
 const startedMs = performance.now();
 if (values.shrink) process.exit(shrink());
@@ -135,6 +141,7 @@ function optionsOf(seed: number): ScenarioOptions {
     idleMode: values.idle,
     watches: values.watches,
     isolation: values.isolation,
+    ...(episode === null ? {} : { episode }),
     ...(nodes === null ? {} : { nodes }),
     ...(watchdogTimeoutMs === undefined ? {} : { watchdogTimeoutMs }),
     ...(isPair ? { twoNodes: true } : {}),
@@ -172,10 +179,11 @@ function chooseSite(): Exclude<ScenarioOptions["site"], undefined> {
   if (stored !== null) return stored.site;
   const needed = mutation === null ? true : (faultOf(mutation).sites ?? "groups");
   if (values["lying-scheduler"] || needed === "lying") return "lying";
-  const workload =
-    oneOf("--workload", values.workload, ["sites", "pairs", "disks", "guests", "groups"]) ?? needed;
+  if (episode !== null) return "careless";
+  const kinds = ["sites", "pairs", "disks", "guests", "careless", "groups"] as const;
+  const workload = oneOf("--workload", values.workload, kinds) ?? needed;
   if (workload === "groups") return null;
-  if (workload === "pairs" || workload === "disks" || workload === "guests") return workload;
+  if (workload !== "sites" && workload !== true) return workload;
   const given = Object.entries(values).filter(([, value]) => value !== false);
   return given.every(([name]) => GENERAL_OPTIONS.has(name)) ? "random" : "with-faults";
 }
@@ -218,7 +226,12 @@ async function replay(): Promise<number> {
   return mutation === null ? close(failed, slowest) : closeMutation(mutation, failed);
 }
 
-function printResult({ seed, profile: drawn, violation, virtualMs, notes }: ScenarioResult): void {
+function printResult(result: ScenarioResult): void {
+  const { seed, violation, virtualMs, notes } = result;
+  const drawn = [
+    result.profile,
+    ...(result.site?.episode === undefined ? [] : [result.site.episode]),
+  ].join(", ");
   if (violation !== null)
     process.stdout.write(
       `seed ${seed} (${drawn}): ${violation} (at ${(virtualMs / 1000).toFixed(1)} s)\n`,
@@ -234,6 +247,7 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
   process.stdout.write(`${seeds} seeds, ${failed.length} with a violation, ${seconds()} s\n`);
   const flags = [
     values.workload === undefined ? "" : ` --workload ${values.workload}`,
+    episode === null ? "" : ` --episode ${episode}`,
     values.site === undefined ? "" : ` --site ${values.site}`,
     values.profile === undefined ? "" : ` --profile ${values.profile}`,
     values["lying-scheduler"] ? " --lying-scheduler" : "",

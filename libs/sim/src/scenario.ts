@@ -26,6 +26,8 @@ import { WrongOutlets } from "./faults/wrong-outlets.ts";
 import type { Standing } from "./matrix/judge.ts";
 import type { FaultId } from "./matrix/table.ts";
 import { calmWorld, runCalmly } from "./sites/calm-run.ts";
+import type { CarelessEpisode } from "./sites/careless-episodes.ts";
+import { drawCarelessSite, isCarelessSeed } from "./sites/draw-careless-site.ts";
 import { drawLyingSite, withCrowd } from "./sites/draw-lying-site.ts";
 import { drawGuestSite, isGuestSeed } from "./sites/draw-guest-site.ts";
 import { drawDiskSite, isDiskSeed } from "./sites/draw-disk-site.ts";
@@ -79,7 +81,18 @@ export interface ScenarioOptions {
    * `random` sometimes does. Runs that expect a fixed outcome have no site. `lying` draws one whose
    * scheduler lies. Default: none.
    */
-  readonly site?: Site | "random" | "with-faults" | "pairs" | "disks" | "guests" | "lying" | null;
+  readonly site?:
+    | Site
+    | "random"
+    | "with-faults"
+    | "pairs"
+    | "disks"
+    | "guests"
+    | "careless"
+    | "lying"
+    | null;
+  /** The episode of a `careless` site. Default: drawn. */
+  readonly episode?: CarelessEpisode;
   /** The fault profile. If null, the profile is chosen at random from the seed. */
   readonly profile?: Profile | null;
   /** Whether nodes must be unfenced. Default: no. */
@@ -219,6 +232,8 @@ function chooseSite(options: ScenarioOptions): Site | null {
     return drawDiskSite(seed, size);
   if (site === "guests" || (site === "random" && size === undefined && isGuestSeed(seed)))
     return drawGuestSite(seed, size);
+  if (site === "careless" || (site === "random" && size === undefined && isCarelessSeed(seed)))
+    return drawCarelessSite(seed, { nodes: size, episode: options.episode });
   if (site === "lying")
     return crowded === true ? withCrowd(drawLyingSite(seed, size)) : drawLyingSite(seed, size);
   if (site === "random") return drawCalmSite(seed, size);

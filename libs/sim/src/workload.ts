@@ -13,6 +13,8 @@ export interface Workload {
   beginAgent(node: Machine, operation: Operation): AgentWork | null;
   /** Called whenever a DC sends the operation to an executor. */
   onOrder(operation: Operation): void;
+  /** Called whenever a DC asks an executor for this look. */
+  onLook(node: NodeName, operation: Operation): void;
   /** Called when an operation begins that will time out without a call of its agent. */
   onHang(operation: Operation): void;
   /** Called when a restarted executor finds an operation that has no result. */

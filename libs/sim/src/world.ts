@@ -489,6 +489,8 @@ export class World implements Environment {
     if (this.mutated("start-before-claim") && request.kind === "claim")
       return this.#forgeClaim(node, request, onReply);
     if (request.kind === "execute") this.workload?.onOrder(request.operation);
+    if (request.kind === "look")
+      for (const operation of request.operations) this.workload?.onLook(node, operation);
     const target = this.nodes.get(node)!;
     const { engine } = this.nodes.get(from)!;
     if (engine !== null) {

@@ -12,7 +12,7 @@ export type Configured = Omit<Site, "script">;
 export type Episode = readonly (string | number)[];
 
 /** A top-level resource, and the words for its nodes and one of its primitives. */
-interface Target {
+export interface Target {
   readonly top: SiteResource;
   readonly id: string;
   readonly primitive: string;
@@ -233,14 +233,14 @@ function untying(dice: Dice, setting: Setting): Episode {
   return episodes.length === 0 ? newPath(dice, setting) : dice.oneOf(episodes);
 }
 
-function targetOf(dice: Dice, top: SiteResource): Target {
+export function targetOf(dice: Dice, top: SiteResource): Target {
   const { id } = top;
   const { id: primitive } = dice.oneOf(primitivesOf([top]));
   return { top, id, primitive, home: `home:${id}`, spare: `spare:${id}` };
 }
 
 /** Returns the maintenance of the cluster, the resource and its node, and `is-managed=false`. */
-function waysOf({ id, home }: Target, onlyResources: boolean): readonly Maintenance[] {
+export function waysOf({ id, home }: Target, onlyResources: boolean): readonly Maintenance[] {
   const own: Maintenance = [`maintain ${id}`, `unmaintain ${id}`];
   const unmanaged: Maintenance = [`unmanage ${id}`, `manage ${id}`];
   if (onlyResources) return [own, unmanaged];
@@ -248,18 +248,18 @@ function waysOf({ id, home }: Target, onlyResources: boolean): readonly Maintena
   return [["maintenance-mode true", "maintenance-mode false"], own, ofNode, unmanaged];
 }
 
-function within([begin, end]: Maintenance, work: Episode): Episode {
+export function within([begin, end]: Maintenance, work: Episode): Episode {
   return [begin, ...work, 300, end];
 }
 
-function maybe(dice: Dice, line: string): Episode {
+export function maybe(dice: Dice, line: string): Episode {
   return dice.percent(35) ? [line] : [];
 }
 
-function isClone(resource: SiteResource): boolean {
+export function isClone(resource: SiteResource): boolean {
   return "kind" in resource && resource.kind === "clone";
 }
 
-function isPromotable({ meta }: SiteResource): boolean {
+export function isPromotable({ meta }: SiteResource): boolean {
   return meta?.["promotable"] === "true";
 }

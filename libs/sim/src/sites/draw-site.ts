@@ -26,7 +26,7 @@ export interface SiteShape extends Pick<Site, "kind" | "nodes"> {
 }
 
 /** A script among random faults ends before they do. */
-const AMONG_FAULTS_MS = 28_000;
+export const AMONG_FAULTS_MS = 28_000;
 /** The first starts are usually over by then. */
 const STARTED_MS = 4_000;
 const PROPERTIES = {
@@ -80,7 +80,7 @@ function withValidation(dice: Dice, resource: SiteResource): SiteResource {
   return { ...resource, members: resource.members.map((one) => withValidation(dice, one)) };
 }
 
-function timed(dice: Dice, episode: Episode, fromMs: number): readonly string[] {
+export function timed(dice: Dice, episode: Episode, fromMs: number): readonly string[] {
   let atMs = fromMs;
   return episode.flatMap((line) => {
     atMs += typeof line === "number" ? line : 100 + dice.below(dice.oneOf([300, 1_500, 3_000]));
@@ -88,12 +88,15 @@ function timed(dice: Dice, episode: Episode, fromMs: number): readonly string[] 
   });
 }
 
-function timeOf(line: string): number {
+export function timeOf(line: string): number {
   return Number.parseInt(line, 10);
 }
 
 /** Draws a site whose administrator makes no typo, and leaves running machines alone. */
-function drawPlainSite(seed: number, { kind, nodes, onlyResources = false }: SiteShape): Site {
+export function drawPlainSite(
+  seed: number,
+  { kind, nodes, onlyResources = false }: SiteShape,
+): Site {
   const dice = new Dice(seed ^ 0x51_7e5);
   const site: Configured = {
     kind,

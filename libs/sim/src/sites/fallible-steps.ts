@@ -14,14 +14,14 @@ export const FALLIBLE_STEPS: Readonly<Record<string, Step>> = {
   "rename-with-path": step((at, id, to, path) =>
     at.change(setting(id, "path", path), { kind: "rename", id, to }),
   ),
-  "hand-start": step((at, id, node) => at.hands.start(id, machine(at, node))),
-  "hand-stop": step((at, id, node) => at.hands.stop(id, machine(at, node))),
-  "hand-move": step((at, id, from, to) =>
-    at.hands.move(id, { from: machine(at, from), to: machine(at, to) }),
+  "hand-start": step((at, id, node, when) => at.hands.timed(when).start(id, machine(at, node))),
+  "hand-stop": step((at, id, node, when) => at.hands.timed(when).stop(id, machine(at, node))),
+  "hand-move": step((at, id, from, to, when) =>
+    at.hands.timed(when).move(id, { from: machine(at, from), to: machine(at, to) }),
   ),
-  "hand-promote": step((at, id, node) => at.hands.promote(id, machine(at, node))),
-  "hand-switch-over": step((at, id, from, to) =>
-    at.hands.switchOver(id, { from: machine(at, from), to: machine(at, to) }),
+  "hand-promote": step((at, id, node, when) => at.hands.timed(when).promote(id, machine(at, node))),
+  "hand-switch-over": step((at, id, from, to, when) =>
+    at.hands.timed(when).switchOver(id, { from: machine(at, from), to: machine(at, to) }),
   ),
   "hand-remount": step((at, id) => at.hands.remount(id)),
   "hand-uninstall": step((at, id, node, rc) =>

@@ -1,6 +1,7 @@
 /**
- * An administrator's work on the machines, behind the cluster's back. It happens only on a node
- * that has left, or during maintenance while the cluster has no operation for the resource.
+ * An administrator's work on the machines, behind the cluster's back. A careful one works only on a
+ * node that has left, or during maintenance while the cluster has no operation for the resource.
+ * An unannounced one waits only while an agent changes the same copy, as a lock would make them.
  */
 import type { DcWork } from "@quorate/cib";
 import type { Machine } from "../machine.ts";
@@ -17,6 +18,7 @@ export interface ManualWorkParts {
   readonly faults: AgentFaults;
   /** Null unless the DC has decided on the current configuration. */
   readonly dcWork: () => DcWork | null;
+  readonly isUnannounced?: boolean;
 }
 
 const POLL_MS = 100;
@@ -31,24 +33,30 @@ export class ManualWork {
     this.#parts = parts;
   }
 
+  /** Returns the hands for a step whose last word is `now`, or the careful ones. */
+  timed(when: string | undefined): ManualWork {
+    return when === "now" ? new ManualWork({ ...this.#parts, isUnannounced: true }) : this;
+  }
+
   /** Starts a copy on a node that has left the cluster. */
   startOutside(node: Machine, id: string): void {
     if (this.#parts.judge.rules.primitives.get(id)?.isUnique === false) this.#start(node, id);
   }
 
   start(id: string, node: Machine): void {
-    this.#inMaintenance(id, [node], (ids) => ids.forEach((one) => this.#start(node, one)));
+    this.#whenFree(id, [node], (ids) => ids.forEach((one) => this.#start(node, one)));
   }
 
   stop(id: string, node: Machine): void {
-    this.#inMaintenance(id, [node], (ids) => this.#stopAll(node, ids));
+    this.#whenFree(id, [node], (ids) => this.#stopAll(node, ids));
   }
 
   move(id: string, { from, to }: { readonly from: Machine; readonly to: Machine }): void {
     const { primitives } = this.#parts.judge.rules;
     const isCloned = this.#primitivesIn(id).some((one) => primitives.get(one)!.isCloned);
     // The maintenance of its node takes a single copy out of the cluster's hands
-    this.#inMaintenance(id, isCloned ? [from, to] : [from], (ids) => {
+    const needsBoth = isCloned || this.#parts.isUnannounced === true;
+    this.#whenFree(id, needsBoth ? [from, to] : [from], (ids) => {
       const canMove = ids.every((one) => from.active.has(one) && !to.active.has(one));
       if (canMove && to.powered && this.#stopAll(from, ids))
         for (const one of ids) this.#start(to, one);
@@ -56,12 +64,12 @@ export class ManualWork {
   }
 
   promote(id: string, node: Machine): void {
-    this.#inMaintenance(id, [node], (ids) => ids.forEach((one) => this.#promote(node, one)));
+    this.#whenFree(id, [node], (ids) => ids.forEach((one) => this.#promote(node, one)));
   }
 
   switchOver(id: string, { from, to }: { readonly from: Machine; readonly to: Machine }): void {
     const { world, judge, processes } = this.#parts;
-    this.#inMaintenance(id, [from, to], (ids) => {
+    this.#whenFree(id, [from, to], (ids) => {
       for (const one of ids.filter((other) => from.agents.promoted.has(other))) {
         if (processes.isUsed(from, one, "promoted") || !this.#canPromote(to, one)) continue;
         world.note(`  ${one} is demoted by hand on ${from.name}`);
@@ -76,7 +84,7 @@ export class ManualWork {
   remount(id: string): void {
     const { world, judge, processes } = this.#parts;
     for (const node of world.nodes.values())
-      this.#inMaintenance(id, [node], (ids) => {
+      this.#whenFree(id, [node], (ids) => {
         for (const resource of [...ids, ...this.#uniqueInstancesIn(id, [node])]) {
           const { place, isMistyped } = judge.rules.primitives.get(primitiveOf(resource))!;
           const [process, second] = processes.of(node, resource);
@@ -91,7 +99,7 @@ export class ManualWork {
 
   /** Removes the program from a node on which it does not run. Every call then exits with `rc`. */
   uninstall(id: string, node: Machine, rc: number): void {
-    this.#inMaintenance(id, [node], (ids) => {
+    this.#whenFree(id, [node], (ids) => {
       for (const primitive of ids.filter((one) => !node.active.has(one)))
         this.#parts.faults.add({ primitive, task: ALL, node: node.name, how: rc, lasts: true });
     });
@@ -129,13 +137,13 @@ export class ManualWork {
       });
   }
 
-  #inMaintenance(
+  #whenFree(
     id: string,
     nodes: readonly Machine[],
     work: (ids: readonly string[]) => void,
     waitedMs = 0,
   ): void {
-    const { world, judge, dcWork } = this.#parts;
+    const { world, judge, dcWork, isUnannounced = false } = this.#parts;
     const { primitives, nodesInMaintenance } = judge.rules;
     const ids = this.#primitivesIn(id);
     const busy = dcWork()?.resources;
@@ -144,19 +152,30 @@ export class ManualWork {
         nodes.every(({ name }) => nodesInMaintenance.has(name))) &&
       busy?.includes(one) === false &&
       [...world.nodes.values()].every((node) => node.runningOn(one) === null);
+    const isUnlocked = (one: string): boolean =>
+      !judge.copies.some(
+        ({ resource, node, busyWith }) =>
+          resource === one &&
+          (busyWith?.task ?? "monitor") !== "monitor" &&
+          nodes.some(({ name }) => name === node || name === busyWith?.target),
+      );
     const touched = [...ids, ...this.#uniqueInstancesIn(id, nodes)];
-    if (touched.every(isFree) && nodes.every(({ powered }) => powered)) work(ids);
+    if (touched.every(isUnannounced ? isUnlocked : isFree) && nodes.every(({ powered }) => powered))
+      work(ids);
     else if (waitedMs < WAIT_MS)
-      world.queue.after(POLL_MS, () => this.#inMaintenance(id, nodes, work, waitedMs + POLL_MS));
+      world.queue.after(POLL_MS, () => this.#whenFree(id, nodes, work, waitedMs + POLL_MS));
   }
 
   #start(node: Machine, resource: string): void {
-    const { world, judge, processes } = this.#parts;
+    const { world, judge, processes, faults, isUnannounced = false } = this.#parts;
     const { place, isMistyped } = judge.rules.primitives.get(resource)!;
-    if (node.active.has(resource) || isMistyped) return;
+    const where = { node: node.name, resource };
+    if (node.active.has(resource) || isMistyped || faults.missingFile(where) !== null) return;
     world.note(`  ${resource} is started by hand on ${node.name}`);
     processes.launch(node, resource, place);
-    judge.onStartByHand({ node: node.name, resource }, { place });
+    const ties = judge.foundationsOf(resource).filter((tie) => tie.untiedAtMs === undefined);
+    processes.beginUse(node, resource, ties);
+    judge.onStartByHand(where, { place, isUnannounced });
   }
 
   /**

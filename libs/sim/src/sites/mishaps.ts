@@ -30,6 +30,7 @@ const PROVOCATIONS = [
   ["move $1 NODE", "cleanup $1", "clear $1"],
 ];
 const LOOP = { downMs: 100, periodMs: 1_600 };
+const SILENT_MS = 20_000;
 const OFF_MS = 3_000;
 
 export const MISHAPS: Readonly<Record<string, Step>> = {
@@ -71,6 +72,40 @@ export const MISHAPS: Readonly<Record<string, Step>> = {
     ],
     perform: ({ agents }, primitive, rc, node) =>
       agents.faults.add({ primitive, task: "probe", node, how: Number(rc), lasts: true }),
+  },
+  /** Starts and stops are rejected where the resource does not run. Probes still work. */
+  "remove-file": {
+    weight: 0,
+    takes: [],
+    perform({ world, agents }, id, where, rc) {
+      for (const [name, { active }] of world.nodes)
+        if ([ALL, name].includes(where) && !active.has(id))
+          agents.faults.removeFile(id, name, Number(rc));
+    },
+  },
+  /** Every call fails that lacks this parameter, as after the removal of an old directory. */
+  "break-others": {
+    weight: 0,
+    takes: [],
+    perform: ({ agents }, primitive, unless, how) =>
+      agents.faults.add({
+        primitive,
+        task: ALL,
+        node: ALL,
+        how: spoilingOf(how),
+        lasts: true,
+        unless,
+      }),
+  },
+  /** The cluster's daemons fall silent for long enough to be fenced, while the resources run on. */
+  "fall-silent": {
+    weight: 0,
+    takes: [],
+    perform({ world, agents }, name) {
+      agents.onSilence(name);
+      const pause = { lastsMs: SILENT_MS, stopsClock: false, readsFirst: true, buffered: 0 };
+      world.nodes.get(name)!.pause(pause);
+    },
   },
   /** The agent refuses a promotion, with a negative score or none. */
   veto: {

@@ -10,7 +10,7 @@ import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
 import { bareNodes } from "./bare-placements.ts";
 import { primitiveOf } from "./judge/call.ts";
-import type { Reports } from "./judge/judge-health.ts";
+import type { Check, Reports } from "./judge/judge-health.ts";
 import { OutageJudge } from "./judge/outage-judge.ts";
 import { type Requests, readRequests } from "./judge/requests.ts";
 import type { SiteJudge } from "./judge/site-judge.ts";
@@ -157,22 +157,24 @@ function isSound(node: SimNode, { checker }: World): boolean {
 }
 
 function reportsOf(world: World, { kind }: Site, { view }: Replica): Reports {
-  const { recipients, nodes } = world;
-  const asked = view.members
-    .map(({ node }) => nodes.get(node)!)
-    .filter((node) => isSound(node, world));
+  const { recipients } = world;
   const events = recipients.received.flatMap(({ sink, event }) =>
     sink === "everything" && event.type.startsWith("cluster.problem") ? event : [],
   );
+  const members = view.members.map(({ node }) => node);
   return {
     // Recipients have faults too. Invariant 6 demands the delivery once those have ended
     messages:
       kind === "faults" && recipients.missing !== "" ? null : events.toSorted(compareEvents),
-    *checks() {
-      for (const node of asked) {
-        const conditions = conditionsOn(node);
-        yield { node: node.name, verdict: verdictOf(conditions), conditions };
-      }
-    },
+    checks: () => checksOf(world, members),
   };
+}
+
+/** Asks those of the nodes that have no fault. */
+export function* checksOf(world: World, names: readonly string[] = world.names): Iterable<Check> {
+  for (const node of names.map((name) => world.nodes.get(name)!)) {
+    if (!isSound(node, world)) continue;
+    const conditions = conditionsOn(node);
+    yield { node: node.name, verdict: verdictOf(conditions), conditions };
+  }
 }

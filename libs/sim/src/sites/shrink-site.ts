@@ -57,7 +57,14 @@ function simpler(resource: SiteResource): readonly SiteResource[] {
   const metas = withoutOneKey(resource.meta ?? {}).map((meta) => ({ ...resource, meta }));
   if ("agent" in resource)
     return [
-      ...withoutOneKey(resource, ["onFail", "meta", "workMs", "checkMs", "validatesOnlyInStart"]),
+      ...withoutOneKey(resource, [
+        "onFail",
+        "meta",
+        "workMs",
+        "checkMs",
+        "validatesOnlyInStart",
+        "provider",
+      ]),
       ...metas,
     ];
   const fewer = resource.members.length > 1 ? withoutSome(resource.members, 1) : [];

@@ -3,7 +3,8 @@
  * demotion when it ends, so an interrupted call leaves the dangerous state behind.
  *
  * A call reaches only the copy at the place that its `path` names (processes.ts). An agent rejects
- * a mistyped value in every action, or with `validatesOnlyInStart` in that one.
+ * a mistyped value in every action, or with `validatesOnlyInStart` in that one. A probe cannot
+ * tell resources with the same `unit` apart.
  *
  * - `Service` can reload its parameter `verbosity`.
  * - `Disk` cannot stop while a resource that was started on top of it runs.
@@ -17,7 +18,7 @@
  * give way to the true one.
  */
 import { Prng } from "@quorate/core";
-import { type Operation, type RunOutcome, reportsReload } from "@quorate/executor";
+import { type Operation, type RunOutcome, isLook, reportsReload } from "@quorate/executor";
 import type { Machine } from "../machine.ts";
 import type { AgentWork } from "../daemons/agents.ts";
 import type { World } from "../world.ts";
@@ -27,6 +28,7 @@ import {
   RC,
   TYPO,
   isOtherName,
+  isProbe,
   meaningOf,
   originalName,
   primitiveOf,
@@ -42,6 +44,8 @@ const BUSY_ROLES: Readonly<Record<string, Role>> = {
   "Database demote": "promoted",
   "Database stop": "promoted",
 };
+/** The suffix of a mistyped value that probes and monitors do not check. */
+export const NOT_IN_PROBES = "-unprobed";
 const VALIDATION_MS = 5;
 const RELOAD = { action: "reload-agent", restartParameters: ["path", "size"] };
 
@@ -62,6 +66,10 @@ export class SiteAgents {
 
   onCrashLoop(node: string): void {
     this.#judge.onCrashLoop(node);
+  }
+
+  onSilence(node: string): void {
+    this.#judge.onFenceRequest(node);
   }
 
   /** Waits until the judge has seen the configuration: a deletion may overtake a cleanup. */
@@ -88,7 +96,7 @@ export class SiteAgents {
     const { resource, task, intervalMs, meta, timeoutMs } = operation;
     const target = this.#world.nodes.get(meta["migrate_target"] ?? "");
     const targetBootId = target?.bootId;
-    const rejection = this.#rejectionOf(operation);
+    const rejection = this.#rejectionOf(node, operation);
     const call: Call = {
       node: node.name,
       resource,
@@ -99,9 +107,10 @@ export class SiteAgents {
       isRejected: rejection !== null,
       orderedAtMs,
       target: target?.name ?? null,
+      ...(isLook(operation) && { purpose: isPatrol(operation) ? "patrol" : "look" }),
     };
-    const text = `${task} of ${resource} on ${node.name} ${call.parameters}`.trim();
-    if (intervalMs === 0) this.#world.note(`  > ${text}`);
+    const text = `${call.purpose ?? task} of ${resource} on ${node.name} ${call.parameters}`.trim();
+    if (intervalMs === 0 && call.purpose === undefined) this.#world.note(`  > ${text}`);
     this.#judge.onBegin(call);
     const onKill = (): void => this.#judge.onKill(call);
     if (rejection !== null) {
@@ -126,7 +135,8 @@ export class SiteAgents {
       const process = own();
       if (fails && task === "start" && process !== undefined) process.isBroken = true;
       if (!fails) this.#writeAttributes(node, operation);
-      if (intervalMs === 0 || rc !== operation.targetRc) this.#world.note(`  < ${text}: ${rc}`);
+      const isRoutine = call.purpose === undefined ? intervalMs > 0 : call.purpose === "patrol";
+      if (!isRoutine || rc !== operation.targetRc) this.#world.note(`  < ${text}: ${rc}`);
       const cause = spoiling === "hang" ? "timeout" : null;
       this.#judge.onEnd(call, rc, isBusy ? "busy" : cause);
       const outcome: RunOutcome = {
@@ -169,13 +179,30 @@ export class SiteAgents {
     return 1 + new Prng(seed >>> 0).below(limitMs);
   }
 
-  /** Returns the exit code for a mistyped value, or null. */
-  #rejectionOf({ resource, task, parameters }: Operation): number | null {
+  /** Returns the exit code of a call that fails before it touches the resource, or null. */
+  #rejectionOf(node: Machine, { resource, task, parameters }: Operation): number | null {
     const typo = Object.values(parameters).find((value) => value.startsWith(TYPO));
-    const { validatesOnlyInStart = false } =
+    const { validatesOnlyInStart = false, provider } =
       this.#primitives.get(originalName(primitiveOf(resource))) ?? {};
-    if (typo === undefined || (validatesOnlyInStart && task !== "start")) return null;
-    return Number(typo.slice(TYPO.length));
+    const isChecked = validatesOnlyInStart
+      ? task === "start"
+      : task !== "monitor" || typo?.endsWith(NOT_IN_PROBES) !== true;
+    if (typo !== undefined && isChecked) return Number.parseInt(typo.slice(TYPO.length), 10);
+    if (node.active.has(resource)) return null;
+    if (provider !== undefined && this.faults.needsProviders && !node.active.has(provider))
+      return RC.error;
+    const needsFile = task === "start" || task === "stop";
+    return needsFile ? this.faults.missingFile({ resource, node: node.name }) : null;
+  }
+
+  #isTwinActive({ active }: Machine, { resource, parameters: { unit } }: Operation): boolean {
+    const unitOf = (id: string): string | undefined =>
+      this.#primitives.get(id)?.parameters?.["unit"];
+    return (
+      unit !== undefined &&
+      unitOf(resource) === unit &&
+      [...active].some((id) => id !== resource && unitOf(id) === unit)
+    );
   }
 
   #beginUse(node: Machine, resource: string): void {
@@ -204,6 +231,8 @@ export class SiteAgents {
     if (task === "monitor" && oldName !== undefined)
       return agents.promoted.has(oldName) ? RC.promoted : RC.ok;
     const process = processes.at(node, resource, place);
+    if (process === undefined && isProbe(operation) && this.#isTwinActive(node, operation))
+      return RC.ok;
     if (process === undefined) return task === "monitor" ? RC.notRunning : RC.error;
     if (process.isBroken) return RC.error;
     if (task === "demote") agents.promoted.delete(resource);
@@ -231,6 +260,10 @@ export class SiteAgents {
     if (meta["notify_type"] === "post" && meta["notify_operation"] === "promote")
       write(`${resource}-follows`, meta["notify_promote_uname"] ?? "");
   }
+}
+
+function isPatrol({ transitionKey }: Operation): boolean {
+  return transitionKey.endsWith(":patrol");
 }
 
 function parametersOf({ parameters }: Operation): string {

@@ -1,6 +1,6 @@
 /** Connects a site's agents, administrator and judge to a simulated cluster. */
 import { type Cib, type DcWork, type XmlElement, configurationOf, leasedMoves } from "@quorate/cib";
-import { type NodeName, assert } from "@quorate/core";
+import { LOOK_LEVEL, type NodeName, assert } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { Engine } from "@quorate/policy-engine";
 import { type Replica, transientAttribute } from "@quorate/replica";
@@ -29,9 +29,9 @@ import { PROVIDER } from "./site-cib.ts";
 import { SiteDisks } from "./site-disks.ts";
 import { QUICK_MS, type Site, primitivesOf } from "./site.ts";
 import { STEPS } from "./steps.ts";
+import { StrayCopies } from "./stray-copies.ts";
 import { NodeTerminal } from "./terminal.ts";
 
-const LOOKS_LEVEL = 10;
 const TIDY_MS = 2_000;
 /**
  * After this many rounds, failures are cleaned up even in a busy site. A blocked instance restarts
@@ -54,6 +54,8 @@ export class SiteWorkload implements Workload {
   readonly #disks: SiteDisks;
   readonly #hands: ManualWork;
   readonly #exchange: NodeExchange;
+  /** Null unless the script has unannounced work by hand. */
+  readonly #strays: StrayCopies | null;
   /** The node that `home:ID` stands for, from its first mention on. */
   readonly #homes = new Map<string, string>();
   /** The boots that have begun to leave at their system's shutdown, and have not returned. */
@@ -67,6 +69,8 @@ export class SiteWorkload implements Workload {
   #untiedInEpoch: number | null = null;
   /** When each operation was first sent, by its transition key. */
   readonly #orderedAtMs = new Map<string, number>();
+  /** The looks that were sent. The DC repeats its request until it has the answer. */
+  readonly #looks = new Set<string>();
   /** When the configuration first changed during or after each transition. */
   readonly #outdatedAtMs = new Map<number, number>();
   /** The newest leader. */
@@ -116,11 +120,17 @@ export class SiteWorkload implements Workload {
       this.#workSince(this.#leader?.replica.cib.version.epoch ?? 0);
     this.#hands = new ManualWork({ world, judge, processes, faults, dcWork });
     this.#exchange = new NodeExchange(world, judge);
+    const isCareless = site.script.some((line) => line.endsWith(" now"));
+    this.#strays = isCareless ? new StrayCopies(world, judge, site) : null;
     const primitives = primitivesOf(site.resources);
     const timesMs = primitives.map(({ workMs = QUICK_MS, checkMs = QUICK_MS }) => workMs + checkMs);
     const calls = CALLS_PER_COPY * site.nodes;
     this.allowance = {
-      timeMs: HANG_MS + (calls / 2) * timesMs.reduce((sum, one) => sum + one, 0),
+      // The patrol needs one round to find a copy, and one to find it gone
+      timeMs:
+        HANG_MS +
+        2 * (this.#strays?.waitMs ?? 0) +
+        (calls / 2) * timesMs.reduce((sum, one) => sum + one, 0),
       transitions: calls * primitives.length,
     };
     if (this.#liar !== null)
@@ -169,6 +179,14 @@ export class SiteWorkload implements Workload {
     this.#orderedAtMs.set(transitionKey, queuedByMs ?? this.#world.queue.nowMs);
   }
 
+  onLook(node: NodeName, { transitionKey, resource }: Operation): void {
+    const key = `${transitionKey} ${resource}`;
+    if (this.#looks.has(key)) return;
+    this.#looks.add(key);
+    this.judge.onOrder({ node, resource, purpose: "look" });
+    this.outages.onOrder(resource, this.#world.queue.nowMs);
+  }
+
   onInterrupted(node: NodeName, { resource, task, intervalMs }: Operation): void {
     if (intervalMs === 0) this.judge.onResultLost({ node, resource, task });
   }
@@ -193,7 +211,7 @@ export class SiteWorkload implements Workload {
     this.#followConfiguration(replica);
     this.#followUntying();
     this.#followNodes(replica);
-    if (replica.featureLevel >= LOOKS_LEVEL) this.judge.onLooksEnabled();
+    if (replica.featureLevel >= LOOK_LEVEL) this.judge.onLooksEnabled();
     if (this.#worksByHand) this.#followReach();
   }
 
@@ -279,6 +297,8 @@ export class SiteWorkload implements Workload {
     if (leased !== undefined) return `a rebalancing has left ${leased.id}`;
     const { current } = this.#exchange;
     if (current !== null) return `the administrator still works on ${current}`;
+    const [stray] = this.#strays === null ? [] : this.judge.unknownCopies;
+    if (stray !== undefined) return `${stray.resource} is left by hand on ${stray.node}`;
     const [line] = this.#leftovers();
     if (line !== undefined) return `the administrator repeats: ${line}`;
     return this.judge.whyUnsettled(this.#leader?.engine.refusals);
@@ -287,6 +307,8 @@ export class SiteWorkload implements Workload {
   #tidy(round: number): void {
     this.#liar = null;
     this.#agents.faults.repair();
+    this.#agents.faults.needsProviders = false;
+    for (const line of this.#strays?.remedies() ?? []) this.type(line, round);
     const isImpatient = round > 0 && round % PATIENT_ROUNDS === 0;
     for (const line of this.#leftovers(isImpatient)) this.type(line, round);
     this.#world.queue.after(TIDY_MS, () => this.#tidy(round + 1));

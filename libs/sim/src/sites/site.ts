@@ -19,6 +19,8 @@ export interface Site {
   readonly hasLyingScheduler?: boolean;
   /** If true, nothing in the script asks for the stop of a healthy guest, and the judge reports one. */
   readonly sparesGuests?: boolean;
+  /** The entry of careless-episodes.ts that the script is about. */
+  readonly episode?: string;
   readonly properties?: Pairs;
   readonly resources: readonly SiteResource[];
   /** As XML. */
@@ -49,6 +51,8 @@ export interface SitePrimitive {
   readonly checkMs?: number;
   /** Default: the agent rejects a mistyped value in every action. */
   readonly validatesOnlyInStart?: boolean;
+  /** Until the script ends, every call fails on a node where this resource does not run. */
+  readonly provider?: string;
   readonly parameters?: Pairs;
   readonly meta?: Pairs;
   /** `on-fail` by the name of the operation. */

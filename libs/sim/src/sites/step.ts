@@ -18,7 +18,10 @@ export type Request = Unsent<RequestCommand>;
 /** The node on which the administrator types a command. */
 export interface Terminal {
   readonly world: World;
-  readonly agents: Pick<SiteAgents, "onCleanedUp" | "onSeenStopped" | "faults" | "onCrashLoop">;
+  readonly agents: Pick<
+    SiteAgents,
+    "onCleanedUp" | "onSeenStopped" | "faults" | "onCrashLoop" | "onSilence"
+  >;
   readonly hands: ManualWork;
   readonly exchange: NodeExchange;
   readonly disks: SiteDisks;

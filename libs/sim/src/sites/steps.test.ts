@@ -2,6 +2,7 @@ import { listedCalls } from "@quorate/access";
 import { expect, test } from "vitest";
 import { AgentFaults } from "./agent-faults.ts";
 import { calmWorld } from "./calm-run.ts";
+import { drawCarelessSite } from "./draw-careless-site.ts";
 import { drawDiskSite } from "./draw-disk-site.ts";
 import { drawPairedSite } from "./draw-paired-site.ts";
 import { drawSite } from "./draw-site.ts";
@@ -36,12 +37,14 @@ const LINES = Array.from({ length: 600 }, (_, seed) =>
 ).flat();
 
 /** Has every method, and does nothing. */
-const IDLE = new Proxy({}, { get: () => () => {} });
+const IDLE = new Proxy({}, { get: () => () => IDLE });
 
 test("every step is drawn", () => {
   const special = Array.from({ length: 50 }, (_, seed) => [
     drawPairedSite(seed),
     drawDiskSite(seed),
+    drawCarelessSite(seed),
+    drawCarelessSite(seed + 50),
   ])
     .flat()
     .flatMap(({ script }) => script);
@@ -68,6 +71,7 @@ test("every kind of intent is drawn", () => {
       onCleanedUp() {},
       onSeenStopped() {},
       onCrashLoop() {},
+      onSilence() {},
     },
     hands: IDLE,
     exchange: IDLE,

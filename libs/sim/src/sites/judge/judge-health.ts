@@ -18,10 +18,10 @@ interface Alarm {
 }
 
 /** The answer of `quorate health` on one node. */
-interface Check {
+export interface Check {
   readonly node: string;
   readonly verdict: string;
-  readonly conditions: readonly (Alarm & { readonly kind: string })[];
+  readonly conditions: readonly (Alarm & { readonly kind: string; readonly text: string })[];
 }
 
 export interface Reports {
@@ -59,6 +59,16 @@ export function whyUnreported(
       return `the check on ${node} does not name it`;
   }
   return null;
+}
+
+/** True if every check has a condition about a copy that the cluster does not manage. */
+export function isStrayReported({ primitive, node }: Copy, checks: Iterable<Check>): boolean {
+  return [...checks].every(({ conditions }) =>
+    conditions.some(
+      ({ severity, resource, text }) =>
+        severity !== "info" && resource === primitive && text.includes(node),
+    ),
+  );
 }
 
 /** Objects to a verdict of OK. */

@@ -141,6 +141,24 @@ export class SiteJudge {
     });
   }
 
+  /** The copies and primaries that the cluster does not manage, although it could ask about them. */
+  get unknownCopies(): readonly Copy[] {
+    return this.#copies.all.filter(
+      (copy) =>
+        (copy.isStray || copy.isPromotedByHand) &&
+        this.rules.primitives.has(copy.primitive) &&
+        this.isPresent(copy.node) &&
+        this.#isWatched(copy),
+    );
+  }
+
+  /** True if only the patrol can reveal the copy, and nothing keeps it from doing so. */
+  isPatrolled(copy: Copy): boolean {
+    const { isStray, isUnannounced, isHidden, failedTask } = copy;
+    const isUnseen = isStray && isUnannounced && !isHidden && failedTask === null;
+    return isUnseen && this.#looks.areEnabled && !this.#hasTwin(copy);
+  }
+
   get hasFormerUses(): boolean {
     return this.#untied.ties.length > 0;
   }

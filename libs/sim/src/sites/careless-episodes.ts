@@ -1,0 +1,77 @@
+/** The episodes of draw-careless-site.ts. The last word `now` makes a step by hand wait for nothing. */
+import type { Dice } from "./dice.ts";
+import {
+  type Configured,
+  type Episode,
+  type Target,
+  isClone,
+  isPromotable,
+  maybe,
+  targetOf,
+  waysOf,
+  within,
+} from "./draw-episodes.ts";
+import { TYPO } from "./judge/call.ts";
+import { NOT_IN_PROBES } from "./site-agents.ts";
+import { type SitePrimitive, type SiteResource, nodeNames, primitivesOf } from "./site.ts";
+
+interface Drawn {
+  readonly lines: Episode;
+  /** Set if the episode needs another configuration. */
+  readonly site?: Configured;
+  /** True if no other command may come between its lines. */
+  readonly isAlone?: boolean;
+}
+
+interface Entry {
+  readonly weight: number;
+  readonly draw: (dice: Dice, site: Configured) => Drawn;
+  /** True if it leaves nodes and machines alone, and so may run among random faults. */
+  readonly mayHaveFaults?: boolean;
+}
+
+const ENTRIES = {
+  disabled: { weight: 3, draw: workWhileDisabled, mayHaveFaults: true },
+  moved: { weight: 3, draw: moveWithoutMaintenance, mayHaveFaults: true },
+} satisfies Record<string, Entry>;
+
+export type CarelessEpisode = keyof typeof ENTRIES;
+export const CARELESS_EPISODES: Readonly<Record<CarelessEpisode, Entry>> = ENTRIES;
+
+/** Long enough for the reaction to an edit. */
+const SETTLE_MS = 3_000;
+/** Longer than an answer serves. */
+const OUTDATED_MS = 12_000;
+
+function workWhileDisabled(dice: Dice, site: Configured): Drawn {
+  const target = singleTarget(dice, site);
+  const { top, id, home, spare } = target;
+  const node = dice.oneOf([home, spare, spare]);
+  // Of a group, only the later members may be disabled
+  const disabled = dice.percent(70) ? id : primitivesOf([top]).at(-1)!.id;
+  const work = `hand-start ${dice.oneOf([disabled, partOf(dice, target)])} ${node} now`;
+  const end = disabled === id || dice.percent(40) ? [`enable ${disabled}`] : [`disable ${id}`];
+  const lines = [`annotate ${id} ${home}`, `disable ${disabled}`, pause(dice), work];
+  return { lines: [...lines, dice.oneOf([0, SETTLE_MS]), ...(dice.percent(85) ? end : [])] };
+}
+
+function moveWithoutMaintenance(dice: Dice, site: Configured): Drawn {
+  const target = singleTarget(dice, site);
+  const { home, spare } = target;
+  return { lines: [`hand-move ${partOf(dice, target)} ${home} ${spare} now`, OUTDATED_MS] };
+}
+
+/** Prefers a resource that is not cloned, because a clone has no spare. */
+function singleTarget(dice: Dice, { resources }: Configured): Target {
+  const single = resources.filter((one) => !isClone(one));
+  return targetOf(dice, dice.oneOf(single.length > 0 && dice.percent(85) ? single : resources));
+}
+
+/** Returns the resource, or one of its primitives. */
+function partOf(dice: Dice, { id, primitive }: Target): string {
+  return dice.oneOf([id, id, primitive]);
+}
+
+function pause(dice: Dice): number {
+  return dice.oneOf([0, SETTLE_MS, OUTDATED_MS, OUTDATED_MS]);
+}
