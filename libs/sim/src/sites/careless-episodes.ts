@@ -33,6 +33,7 @@ interface Entry {
 const ENTRIES = {
   disabled: { weight: 3, draw: workWhileDisabled, mayHaveFaults: true },
   moved: { weight: 3, draw: moveWithoutMaintenance, mayHaveFaults: true },
+  spare: { weight: 3, draw: startOnSpare },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -59,6 +60,25 @@ function moveWithoutMaintenance(dice: Dice, site: Configured): Drawn {
   const target = singleTarget(dice, site);
   const { home, spare } = target;
   return { lines: [`hand-move ${partOf(dice, target)} ${home} ${spare} now`, OUTDATED_MS] };
+}
+
+function startOnSpare(dice: Dice, site: Configured): Drawn {
+  const target = singleTarget(dice, site);
+  const { home, spare } = target;
+  const work = `hand-start ${partOf(dice, target)} ${spare} now`;
+  const begin = dice.percent(30) ? [`standby ${spare}`, work, `unstandby ${spare}`] : [work];
+  const sequel = dice.percent(50) ? [] : [...relocation(dice, target, site), `unstandby ${home}`];
+  return { lines: [...begin, dice.oneOf([0, SETTLE_MS]), ...sequel] };
+}
+
+/** Returns a reason for the resource to start on another node. */
+function relocation(dice: Dice, { id, primitive, home }: Target, { nodes }: Configured): Episode {
+  return dice.oneOf([
+    [`standby ${home}`],
+    [`ban ${id} ${home}`, OUTDATED_MS, `clear ${id}`],
+    [`crash ${primitive} ${home}`],
+    [nodes > 2 ? `power-cut ${home}` : `unplug ${home} 8000`],
+  ]);
 }
 
 /** Prefers a resource that is not cloned, because a clone has no spare. */
