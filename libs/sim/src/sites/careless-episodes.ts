@@ -34,6 +34,7 @@ const ENTRIES = {
   disabled: { weight: 3, draw: workWhileDisabled, mayHaveFaults: true },
   moved: { weight: 3, draw: moveWithoutMaintenance, mayHaveFaults: true },
   spare: { weight: 3, draw: startOnSpare },
+  "any-moment": { weight: 4, draw: workAtAnyMoment, mayHaveFaults: true },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -69,6 +70,35 @@ function startOnSpare(dice: Dice, site: Configured): Drawn {
   const begin = dice.percent(30) ? [`standby ${spare}`, work, `unstandby ${spare}`] : [work];
   const sequel = dice.percent(50) ? [] : [...relocation(dice, target, site), `unstandby ${home}`];
   return { lines: [...begin, dice.oneOf([0, SETTLE_MS]), ...sequel] };
+}
+
+/** The work falls between the steps of whatever the cluster is doing. */
+function workAtAnyMoment(dice: Dice, site: Configured): Drawn {
+  const lines = Array.from({ length: 1 + dice.below(3) }, (): Episode => {
+    const target = targetOf(dice, dice.oneOf(site.resources));
+    const { top, id, primitive, home, spare } = target;
+    const node = (): string => dice.oneOf([home, spare, dice.oneOf(nodeNames(site.nodes))]);
+    const part = partOf(dice, target);
+    const ofRole = [`hand-promote ${id} ${node()}`, `hand-switch-over ${id} ${home} ${node()}`];
+    const work = dice.oneOf([
+      `hand-start ${part} ${node()}`,
+      `hand-start ${part} ${node()}`,
+      `hand-stop ${part} ${node()}`,
+      `hand-move ${part} ${home} ${node()}`,
+      ...(isPromotable(top) ? [...ofRole, ...ofRole] : []),
+    ]);
+    const [begin, end] = dice.oneOf([
+      [`move ${id} ${node()}`, `clear ${id}`],
+      [`disable ${id}`, `enable ${id}`],
+      [`restart-resource ${primitive}`, `annotate ${id}`],
+      [`crash ${primitive} ${home}`, `annotate ${id}`],
+      [`cleanup ${id}`, `annotate ${id}`],
+      ...waysOf(target, site.kind === "faults"),
+    ]);
+    const at = dice.below(3);
+    return [begin, end].toSpliced(at, 0, `${work} now`);
+  });
+  return { lines: lines.flat() };
 }
 
 /** Returns a reason for the resource to start on another node. */
