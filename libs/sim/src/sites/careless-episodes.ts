@@ -35,6 +35,7 @@ const ENTRIES = {
   moved: { weight: 3, draw: moveWithoutMaintenance, mayHaveFaults: true },
   spare: { weight: 3, draw: startOnSpare },
   "any-moment": { weight: 4, draw: workAtAnyMoment, mayHaveFaults: true },
+  "half-group": { weight: 2, draw: maintainHalfOfGroup, mayHaveFaults: true },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -101,6 +102,15 @@ function workAtAnyMoment(dice: Dice, site: Configured): Drawn {
   return { lines: lines.flat() };
 }
 
+/** Only one member is in maintenance, but the whole group is moved. */
+function maintainHalfOfGroup(dice: Dice, base: Configured): Drawn {
+  const { site, target } = withGroup(dice, base);
+  const { id, primitive, home, spare } = target;
+  const way = dice.oneOf(waysOf({ ...target, id: primitive }, true));
+  const work = [1_000, `hand-move ${id} ${home} ${spare} now`, dice.oneOf([0, 0, OUTDATED_MS])];
+  return { site, lines: within(way, work) };
+}
+
 /** Returns a reason for the resource to start on another node. */
 function relocation(dice: Dice, { id, primitive, home }: Target, { nodes }: Configured): Episode {
   return dice.oneOf([
@@ -124,4 +134,25 @@ function partOf(dice: Dice, { id, primitive }: Target): string {
 
 function pause(dice: Dice): number {
   return dice.oneOf([0, SETTLE_MS, OUTDATED_MS, OUTDATED_MS]);
+}
+
+interface Extended {
+  readonly site: Configured;
+  readonly target: Target;
+}
+
+function withGroup(dice: Dice, site: Configured): Extended {
+  const members = [{ ...service("disk9"), agent: "Disk" } as const, service("app9")];
+  const drawn = site.resources.find((one) => "kind" in one && one.kind === "group");
+  return withResource(dice, site, drawn ?? { id: "group9", kind: "group", members });
+}
+
+/** Adds the resource, unless the site has it. */
+function withResource(dice: Dice, site: Configured, top: SiteResource): Extended {
+  const resources = site.resources.includes(top) ? site.resources : [...site.resources, top];
+  return { site: { ...site, resources }, target: targetOf(dice, top) };
+}
+
+function service(id: string): SitePrimitive {
+  return { id, agent: "Service", parameters: { unit: id } };
 }
