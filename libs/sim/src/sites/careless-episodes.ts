@@ -36,6 +36,7 @@ const ENTRIES = {
   spare: { weight: 3, draw: startOnSpare },
   "any-moment": { weight: 4, draw: workAtAnyMoment, mayHaveFaults: true },
   "half-group": { weight: 2, draw: maintainHalfOfGroup, mayHaveFaults: true },
+  switchover: { weight: 3, draw: switchOver },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -109,6 +110,24 @@ function maintainHalfOfGroup(dice: Dice, base: Configured): Drawn {
   const way = dice.oneOf(waysOf({ ...target, id: primitive }, true));
   const work = [1_000, `hand-move ${id} ${home} ${spare} now`, dice.oneOf([0, 0, OUTDATED_MS])];
   return { site, lines: within(way, work) };
+}
+
+function switchOver(dice: Dice, base: Configured): Drawn {
+  const database: SiteResource = {
+    id: "db9-clone",
+    kind: "clone",
+    meta: { promotable: "true" },
+    members: [{ id: "db9", agent: "Database", parameters: { unit: "db9" } }],
+  };
+  const { site, target } = withResource(dice, base, base.resources.find(isPromotable) ?? database);
+  const { id, home, spare } = target;
+  const work = dice.percent(80)
+    ? [`hand-switch-over ${id} ${home} ${spare} now`]
+    : [`hand-promote ${id} ${spare} now`, ...relocation(dice, target, site), `unstandby ${home}`];
+  const node = dice.oneOf([home, home, spare, null, null]);
+  const lines = [...work, dice.oneOf([0, OUTDATED_MS])];
+  if (node === null) return { site, lines };
+  return { site, lines: within([`maintain-node ${node}`, `unmaintain-node ${node}`], lines) };
 }
 
 /** Returns a reason for the resource to start on another node. */
