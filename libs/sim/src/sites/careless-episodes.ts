@@ -37,6 +37,7 @@ const ENTRIES = {
   "any-moment": { weight: 4, draw: workAtAnyMoment, mayHaveFaults: true },
   "half-group": { weight: 2, draw: maintainHalfOfGroup, mayHaveFaults: true },
   switchover: { weight: 3, draw: switchOver },
+  "lost-in-maintenance": { weight: 1, draw: loseNewHome },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -128,6 +129,15 @@ function switchOver(dice: Dice, base: Configured): Drawn {
   const lines = [...work, dice.oneOf([0, OUTDATED_MS])];
   if (node === null) return { site, lines };
   return { site, lines: within([`maintain-node ${node}`, `unmaintain-node ${node}`], lines) };
+}
+
+/** The node to which a resource was moved falls silent, or leaves, before the maintenance ends. */
+function loseNewHome(dice: Dice, site: Configured): Drawn {
+  const target = singleTarget(dice, site);
+  const { id, home, spare } = target;
+  const loss = dice.percent(65) ? [`fall-silent ${spare}`] : [`node-stop ${spare}`, SETTLE_MS];
+  const work = [`hand-move ${id} ${home} ${spare}`, SETTLE_MS, ...loss];
+  return { lines: [...within(dice.oneOf(waysOf(target, true)), work), OUTDATED_MS] };
 }
 
 /** Returns a reason for the resource to start on another node. */
