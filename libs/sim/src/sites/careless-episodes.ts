@@ -38,6 +38,7 @@ const ENTRIES = {
   "half-group": { weight: 2, draw: maintainHalfOfGroup, mayHaveFaults: true },
   switchover: { weight: 3, draw: switchOver },
   "lost-in-maintenance": { weight: 1, draw: loseNewHome },
+  "old-failure": { weight: 1, draw: restartWhileUnmanaged },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -138,6 +139,14 @@ function loseNewHome(dice: Dice, site: Configured): Drawn {
   const loss = dice.percent(65) ? [`fall-silent ${spare}`] : [`node-stop ${spare}`, SETTLE_MS];
   const work = [`hand-move ${id} ${home} ${spare}`, SETTLE_MS, ...loss];
   return { lines: [...within(dice.oneOf(waysOf(target, true)), work), OUTDATED_MS] };
+}
+
+function restartWhileUnmanaged(dice: Dice, base: Configured): Drawn {
+  const onFail = { monitor: dice.oneOf(["fence", "fence", "standby", "restart"]) };
+  const { site, target } = withResource(dice, base, { ...service("app9"), onFail });
+  const { id, home } = target;
+  const restart = [`hand-stop ${id} ${home}`, 6_000, `hand-start ${id} ${home}`, 6_000];
+  return { site, lines: within([`unmanage ${id}`, `manage ${id}`], restart) };
 }
 
 /** Returns a reason for the resource to start on another node. */
