@@ -39,6 +39,7 @@ const ENTRIES = {
   switchover: { weight: 3, draw: switchOver },
   "lost-in-maintenance": { weight: 1, draw: loseNewHome },
   "old-failure": { weight: 1, draw: restartWhileUnmanaged },
+  "never-ran": { weight: 3, draw: createMistyped },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -48,6 +49,7 @@ export const CARELESS_EPISODES: Readonly<Record<CarelessEpisode, Entry>> = ENTRI
 const SETTLE_MS = 3_000;
 /** Longer than an answer serves. */
 const OUTDATED_MS = 12_000;
+const FAILURES = ["1", "1", "1", "2", "3", "4", "5", "6", "9", "127"];
 
 function workWhileDisabled(dice: Dice, site: Configured): Drawn {
   const target = singleTarget(dice, site);
@@ -147,6 +149,16 @@ function restartWhileUnmanaged(dice: Dice, base: Configured): Drawn {
   const { id, home } = target;
   const restart = [`hand-stop ${id} ${home}`, 6_000, `hand-start ${id} ${home}`, 6_000];
   return { site, lines: within([`unmanage ${id}`, `manage ${id}`], restart) };
+}
+
+/** The agent fails on every node, with any code. */
+function createMistyped(dice: Dice, site: Configured): Drawn {
+  const value = `${TYPO}${dice.oneOf(FAILURES)}${dice.percent(60) ? NOT_IN_PROBES : ""}`;
+  const { primitive } = targetOf(dice, dice.oneOf(site.resources));
+  const id = dice.percent(75) ? "new5" : primitive;
+  const mistake = `${id === primitive ? "set-parameter" : "create-mistyped"} ${id} size ${value}`;
+  const correction = dice.oneOf([`set-parameter ${id} size 1`, `cleanup ${id}`, "revert 1"]);
+  return { lines: [mistake, dice.oneOf([SETTLE_MS, OUTDATED_MS]), correction] };
 }
 
 /** Returns a reason for the resource to start on another node. */
