@@ -40,6 +40,7 @@ const ENTRIES = {
   "lost-in-maintenance": { weight: 1, draw: loseNewHome },
   "old-failure": { weight: 1, draw: restartWhileUnmanaged },
   "never-ran": { weight: 3, draw: createMistyped },
+  "missing-file": { weight: 3, draw: forgetFileOnSpares },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -50,6 +51,7 @@ const SETTLE_MS = 3_000;
 /** Longer than an answer serves. */
 const OUTDATED_MS = 12_000;
 const FAILURES = ["1", "1", "1", "2", "3", "4", "5", "6", "9", "127"];
+const REJECTIONS = ["2", "5", "6"];
 
 function workWhileDisabled(dice: Dice, site: Configured): Drawn {
   const target = singleTarget(dice, site);
@@ -159,6 +161,14 @@ function createMistyped(dice: Dice, site: Configured): Drawn {
   const mistake = `${id === primitive ? "set-parameter" : "create-mistyped"} ${id} size ${value}`;
   const correction = dice.oneOf([`set-parameter ${id} size 1`, `cleanup ${id}`, "revert 1"]);
   return { lines: [mistake, dice.oneOf([SETTLE_MS, OUTDATED_MS]), correction] };
+}
+
+function forgetFileOnSpares(dice: Dice, site: Configured): Drawn {
+  const target = singleTarget(dice, site);
+  const { primitive, spare } = target;
+  const where = dice.oneOf([spare, "all"]);
+  const lack = `remove-file ${primitive} ${where} ${dice.oneOf(REJECTIONS)}`;
+  return { lines: [lack, ...relocation(dice, target, site), OUTDATED_MS, "repair"] };
 }
 
 /** Returns a reason for the resource to start on another node. */
