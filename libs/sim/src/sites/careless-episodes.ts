@@ -41,6 +41,7 @@ const ENTRIES = {
   "old-failure": { weight: 1, draw: restartWhileUnmanaged },
   "never-ran": { weight: 3, draw: createMistyped },
   "missing-file": { weight: 3, draw: forgetFileOnSpares },
+  "failed-probe": { weight: 3, draw: failProbeOnSpare },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -169,6 +170,16 @@ function forgetFileOnSpares(dice: Dice, site: Configured): Drawn {
   const where = dice.oneOf([spare, "all"]);
   const lack = `remove-file ${primitive} ${where} ${dice.oneOf(REJECTIONS)}`;
   return { lines: [lack, ...relocation(dice, target, site), OUTDATED_MS, "repair"] };
+}
+
+function failProbeOnSpare(dice: Dice, site: Configured): Drawn {
+  const target = singleTarget(dice, site);
+  const { id, primitive, spare } = target;
+  const breaks = (task: string): string =>
+    `break ${primitive} ${task} ${dice.oneOf(["1", "1", "1", ...FAILURES, "hang"])} ${spare}`;
+  const sequel = dice.percent(50) ? relocation(dice, target, site) : [];
+  const probe = dice.oneOf([`cleanup ${id}`, `cleanup-on ${id} ${spare}`]);
+  return { lines: [breaks("probe"), breaks("stop"), probe, 6_000, ...sequel, 6_000, "repair"] };
 }
 
 /** Returns a reason for the resource to start on another node. */
