@@ -42,6 +42,7 @@ const ENTRIES = {
   "never-ran": { weight: 3, draw: createMistyped },
   "missing-file": { weight: 3, draw: forgetFileOnSpares },
   "failed-probe": { weight: 3, draw: failProbeOnSpare },
+  "former-definition": { weight: 3, draw: breakFormerDefinition },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -180,6 +181,21 @@ function failProbeOnSpare(dice: Dice, site: Configured): Drawn {
   const sequel = dice.percent(50) ? relocation(dice, target, site) : [];
   const probe = dice.oneOf([`cleanup ${id}`, `cleanup-on ${id} ${spare}`]);
   return { lines: [breaks("probe"), breaks("stop"), probe, 6_000, ...sequel, 6_000, "repair"] };
+}
+
+/** A parameter is changed in maintenance. Before or after the cleanup, its old value stops working. */
+function breakFormerDefinition(dice: Dice, site: Configured): Drawn {
+  const target = singleTarget(dice, site);
+  const { id, primitive, home } = target;
+  const name = dice.oneOf(["path", "size", "size"]);
+  const change = [`set-parameter ${primitive} ${name} 2`, `hand-remount ${primitive}`];
+  const removal = `break-others ${primitive} ${name}=2 ${dice.oneOf(["1", ...FAILURES])}`;
+  const isEarly = dice.percent(30);
+  const work = [...change, 500, ...(isEarly ? [removal] : []), `cleanup ${id}`, SETTLE_MS];
+  const stop = dice.oneOf([`ban ${id} ${home}`, `standby ${home}`, `disable ${id}`]);
+  const later = [SETTLE_MS, ...(isEarly ? [] : [removal]), stop, OUTDATED_MS];
+  const end = ["repair", `clear ${id}`, `enable ${id}`];
+  return { lines: [...within([`maintain ${id}`, `unmaintain ${id}`], work), ...later, ...end] };
 }
 
 /** Returns a reason for the resource to start on another node. */
