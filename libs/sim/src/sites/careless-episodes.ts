@@ -43,6 +43,7 @@ const ENTRIES = {
   "missing-file": { weight: 3, draw: forgetFileOnSpares },
   "failed-probe": { weight: 3, draw: failProbeOnSpare },
   "former-definition": { weight: 3, draw: breakFormerDefinition },
+  "fails-everywhere": { weight: 3, draw: failEverywhere },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -196,6 +197,15 @@ function breakFormerDefinition(dice: Dice, site: Configured): Drawn {
   const later = [SETTLE_MS, ...(isEarly ? [] : [removal]), stop, OUTDATED_MS];
   const end = ["repair", `clear ${id}`, `enable ${id}`];
   return { lines: [...within([`maintain ${id}`, `unmaintain ${id}`], work), ...later, ...end] };
+}
+
+/** A resource that has run can neither start nor stop on any node. */
+function failEverywhere(dice: Dice, site: Configured): Drawn {
+  const { primitive, home } = singleTarget(dice, site);
+  const breaks = (task: string): string =>
+    `break ${primitive} ${task} ${dice.oneOf(["1", "1", ...FAILURES])} all`;
+  const crash = `crash ${primitive} ${home}`;
+  return { lines: [breaks("start"), breaks("stop"), crash, 2 * OUTDATED_MS, "repair"] };
 }
 
 /** Returns a reason for the resource to start on another node. */
