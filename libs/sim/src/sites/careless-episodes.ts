@@ -44,6 +44,7 @@ const ENTRIES = {
   "failed-probe": { weight: 3, draw: failProbeOnSpare },
   "former-definition": { weight: 3, draw: breakFormerDefinition },
   "fails-everywhere": { weight: 3, draw: failEverywhere },
+  provider: { weight: 2, draw: needProvider },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -206,6 +207,21 @@ function failEverywhere(dice: Dice, site: Configured): Drawn {
     `break ${primitive} ${task} ${dice.oneOf(["1", "1", ...FAILURES])} all`;
   const crash = `crash ${primitive} ${home}`;
   return { lines: [breaks("start"), breaks("stop"), crash, 2 * OUTDATED_MS, "repair"] };
+}
+
+function needProvider(dice: Dice, base: Configured): Drawn {
+  const container: SitePrimitive = { ...service("container9"), provider: "engine9" };
+  const members = [{ ...service("engine9"), workMs: dice.oneOf([50, 1_000]) }, container];
+  const { site, target } = withResource(dice, base, { id: "group9", kind: "group", members });
+  const { id, home, spare } = target;
+  const lines = dice.oneOf([
+    [`cleanup ${id}`],
+    [`power-cut ${spare}`, OUTDATED_MS],
+    [`power-cut ${home}`, OUTDATED_MS],
+    [`crash container9 ${home}`],
+    relocation(dice, target, site),
+  ]);
+  return { site, lines: [...lines, SETTLE_MS] };
 }
 
 /** Returns a reason for the resource to start on another node. */
