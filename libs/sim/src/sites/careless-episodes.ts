@@ -45,6 +45,7 @@ const ENTRIES = {
   "former-definition": { weight: 3, draw: breakFormerDefinition },
   "fails-everywhere": { weight: 3, draw: failEverywhere },
   provider: { weight: 2, draw: needProvider },
+  "hung-spare": { weight: 2, draw: hangOnSpare },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -222,6 +223,14 @@ function needProvider(dice: Dice, base: Configured): Drawn {
     relocation(dice, target, site),
   ]);
   return { site, lines: [...lines, SETTLE_MS] };
+}
+
+function hangOnSpare(dice: Dice, site: Configured): Drawn {
+  const target = singleTarget(dice, site);
+  const { primitive, spare } = target;
+  const fault = `break ${primitive} probe ${dice.oneOf(["hang", "hang", "1", "5"])} ${spare}`;
+  const copy = maybe(dice, `hand-start ${primitive} ${spare} now`);
+  return { lines: [fault, ...copy, ...relocation(dice, target, site), 2 * OUTDATED_MS, "repair"] };
 }
 
 /** Returns a reason for the resource to start on another node. */
