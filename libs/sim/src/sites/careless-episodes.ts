@@ -46,6 +46,7 @@ const ENTRIES = {
   "fails-everywhere": { weight: 3, draw: failEverywhere },
   provider: { weight: 2, draw: needProvider },
   "hung-spare": { weight: 2, draw: hangOnSpare },
+  twins: { weight: 1, draw: shareUnit },
 } satisfies Record<string, Entry>;
 
 export type CarelessEpisode = keyof typeof ENTRIES;
@@ -231,6 +232,22 @@ function hangOnSpare(dice: Dice, site: Configured): Drawn {
   const fault = `break ${primitive} probe ${dice.oneOf(["hang", "hang", "1", "5"])} ${spare}`;
   const copy = maybe(dice, `hand-start ${primitive} ${spare} now`);
   return { lines: [fault, ...copy, ...relocation(dice, target, site), 2 * OUTDATED_MS, "repair"] };
+}
+
+/** Two resources for one unit run on different nodes. A strict probe would confuse them too. */
+function shareUnit(dice: Dice, base: Configured): Drawn {
+  const ids = ["left9", "right9"];
+  const twins = ids.map((id) => ({ ...service(id), parameters: { unit: "shared" } }));
+  const apart = "<rsc_colocation id='apart' rsc='right9' with-rsc='left9' score='-INFINITY'/>";
+  const id = dice.oneOf(ids);
+  const lines = dice.oneOf([
+    [`crash ${id} home:${id}`],
+    [`disable ${id}`, pause(dice), `enable ${id}`],
+    [`restart-resource ${id}`],
+  ]);
+  const site = { ...base, resources: twins, constraints: [apart] };
+  // The patrol must not take the twin for a second copy either
+  return { site, lines: [...lines, 6 * OUTDATED_MS, `annotate ${id}`], isAlone: true };
 }
 
 /** Returns a reason for the resource to start on another node. */
