@@ -13,6 +13,8 @@ type Evidence = "failedProbe" | "rejectedStart" | "copy";
 interface Scene {
   readonly rules: Rules;
   readonly copies: readonly Copy[];
+  /** False at an older feature level, at which only a rejected definition blocks. */
+  readonly hasWholeTable: boolean;
 }
 
 /** The longest time until the DC knows the result of a fencing. */
@@ -82,6 +84,7 @@ export class FailedStops {
     const stop = `the failed ${describe(call)}`;
     const orderedAtMs = call.orderedAtMs ?? -Infinity;
     if (this.#rejected.explains(call, rc)) return `the rejected ${describe(call)}`;
+    if (!scene.hasWholeTable) return null;
     if (!this.#haveRun.has(id)) return `${stop}, which has never run`;
     if (this.wasOnlyRejected(copy)) return `${stop}, whose start was rejected`;
     if (this.#evidence.get(copy) === "failedProbe" && runsElsewhere(copy, orderedAtMs, scene))

@@ -173,6 +173,8 @@ test.each([
   ["start ip n1 6 typo, stop ip n1 6 typo, off n1", /n1, after the rejected stop of ip/],
   ["start ip n1 6 typo, stop ip n1 6 typo, probe ip n1 7, start ip n2", NO_OBJECTION],
   ["start ip n1 5, stop ip n1 5, off n1", /n1, after the rejected stop of ip/],
+  ["start ip n2, stop ip n2, start ip n1 5, stop ip n1 5, off n1", NO_OBJECTION],
+  ["start ip n1 5, stop ip n1 1, off n1", NO_OBJECTION],
   [`${SPARE}, stop app n2 1, off n2`, /n2, after the failed stop of app on n2, a spare/],
   [`maintained, ${SPARE}, stop app n2`, NO_OBJECTION],
   [`maintained, ${SPARE}, stop app n1`, /the only copy gives way to a possible one on n2/],
@@ -256,7 +258,7 @@ test.each([
   [`${UP}, stop app n1, stop disk n1, probe app n1 1, stop app n1`, NO_OBJECTION],
   ["probe disk n1 7, unmanage app, manage app, probe app n1 1, stop app n1", NO_OBJECTION],
 ])("failed stops: %s: %s", (events, want) => {
-  expect(verdictOf(events)).toMatch(want);
+  expect(verdictOf(`looks, ${events}`)).toMatch(want);
 });
 
 test("with require-all=false, only the last active alternative is in use", () => {

@@ -263,6 +263,7 @@ export class SiteJudge {
       isFailure &&
       isProbe(call) &&
       cause !== "timeout" &&
+      this.#looks.areEnabled &&
       this.#providers.explains(copy, this.rules, this.copies);
     if (isAbsent) this.#copies.onFruitlessProbe(call, nowMs);
     else this.#copies.onEnd(call, rc, nowMs);
@@ -449,7 +450,8 @@ export class SiteJudge {
     if (!(primitive?.fatalTasks.includes(task) ?? task === "stop")) return;
     const copy = this.#copies.of(call);
     if (task === "stop") this.#stops.onFatal(copy);
-    if (intervalMs === 0 || primitive?.isManaged !== false) return this.onFenceRequest(node);
+    const mayEnd = intervalMs > 0 && primitive?.isManaged === false && this.#looks.areEnabled;
+    if (!mayEnd) return this.onFenceRequest(node);
     this.#oldFailures.onFailure(copy);
     this.#grounds.onFalseGround(node, `a failure of ${resource} that has ended`);
     this.#ports.onFatalFailure(node);
@@ -458,7 +460,11 @@ export class SiteJudge {
   /** Describes a failure that must block its resource, or returns null. Call before `copy` shows it. */
   #falseGround(call: Call, rc: number, copy: Copy): string | null {
     if (call.task !== "stop") return null;
-    const scene = { rules: this.#rulesWithDeleted, copies: this.copies };
+    const scene = {
+      rules: this.#rulesWithDeleted,
+      copies: this.copies,
+      hasWholeTable: this.#looks.areEnabled,
+    };
     const besideUser = this.#objection(call, stopsBesideUser);
     if (besideUser !== null) return `the failed ${describe(call)} ${besideUser}`;
     return this.#stops.whyBlocked(call, rc, copy, scene);
