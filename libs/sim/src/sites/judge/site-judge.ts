@@ -5,9 +5,10 @@
 import type { XmlElement } from "@quorate/cib";
 import { Violation } from "../../checks/violation.ts";
 import { AfterMaintenance } from "./after-maintenance.ts";
-import { type Call, RC, describe, meaningOf, originalName, primitiveOf } from "./call.ts";
+import { type Call, RC, describe, isProbe, meaningOf, originalName, primitiveOf } from "./call.ts";
 import { Copies, type Copy, reveal } from "./copies.ts";
 import { DeletedResources } from "./deleted-resources.ts";
+import { FailedStops } from "./failed-stops.ts";
 import { FencingGrounds } from "./fencing-grounds.ts";
 import { stopsBesideUser } from "./judge-availability.ts";
 import { type Situation, isManaged, judgeHarm } from "./judge-harm.ts";
@@ -15,8 +16,10 @@ import { missingServices } from "./judge-health.ts";
 import { judgeOrder } from "./judge-order.ts";
 import { type Refused, judgeRefusal, judgeRest } from "./judge-rest.ts";
 import { judgeInterruption } from "./judge-interruption.ts";
+import { Looks, hasTwin } from "./looks.ts";
+import { MissingProviders } from "./missing-providers.ts";
 import { NeedlessRestarts } from "./needless-restarts.ts";
-import { RejectedDefinitions } from "./rejected-definitions.ts";
+import { OldFailures } from "./old-failures.ts";
 import { type Role, type Rules, type Tie, readRules } from "./rules.ts";
 import { UntiedResources } from "./untied-resources.ts";
 
@@ -27,10 +30,13 @@ export type Presence = "present" | "absent" | "left";
 
 type Place = Pick<Call, "node" | "resource">;
 
+/** `busy` is a stop or demotion that has failed because a user still ran. */
+export type FailureCause = "busy" | "timeout";
+
 interface ManualStart {
   readonly place: string;
-  /** False on a node that is out of the cluster. */
-  readonly isInMaintenance: boolean;
+  /** True if the administrator has neither waited for a maintenance, nor stopped the node. */
+  readonly isUnannounced?: boolean;
 }
 
 export interface JudgePorts {
@@ -54,6 +60,12 @@ export interface JudgePorts {
 const NOTICED_MS = { calm: 5_000, faults: 60_000 };
 const QUIET_MS = 500;
 const DISRUPTIVE: ReadonlySet<string> = new Set(["stop", "demote", "migrate_to"]);
+/** The roles that the look before each task asks about. */
+const LOOKED_FOR: Readonly<Record<string, readonly Role[]>> = {
+  start: ["started"],
+  promote: ["started", "promoted"],
+  stop: ["started"],
+};
 const NO_RULES: Rules = {
   primitives: new Map(),
   ties: [],
@@ -68,10 +80,13 @@ export class SiteJudge {
   readonly #versions: { readonly sinceMs: number; readonly rules: Rules }[] = [];
   readonly #deleted = new DeletedResources();
   readonly #untied = new UntiedResources();
-  readonly #rejected = new RejectedDefinitions();
+  readonly #stops = new FailedStops();
+  readonly #oldFailures = new OldFailures();
+  readonly #providers = new MissingProviders();
   readonly #afterMaintenance = new AfterMaintenance();
   readonly #presence = new Map<string, Presence>();
   readonly #grounds: FencingGrounds;
+  readonly #looks: Looks;
   readonly #restarts: NeedlessRestarts;
   /** When each node was last seen to shut down. */
   readonly #shuttingDownAtMs = new Map<string, number>();
@@ -85,6 +100,7 @@ export class SiteJudge {
   constructor(ports: JudgePorts) {
     this.#ports = ports;
     this.#grounds = new FencingGrounds(ports.now);
+    this.#looks = new Looks(ports.hasFaults);
     this.#restarts = new NeedlessRestarts(ports.sparedGuests ?? []);
     this.#copies = new Copies(ports.hasFaults ? NOTICED_MS.faults : NOTICED_MS.calm);
   }
@@ -95,7 +111,9 @@ export class SiteJudge {
 
   /** True if agents have lately been called for recurring monitors only. */
   get isQuiet(): boolean {
-    const isBusy = this.#copies.all.some(({ busyWith }) => busyWith !== null);
+    const isBusy = this.#copies.all.some(
+      ({ busyWith, lookingSinceMs }) => busyWith !== null || lookingSinceMs !== null,
+    );
     return !isBusy && this.#ports.now() - this.#lastWorkAtMs >= QUIET_MS;
   }
 
@@ -121,6 +139,24 @@ export class SiteJudge {
       if (defined === undefined || places.size === 0) return false;
       return !places.has(defined.place) || (isRemounted && places.size > 1);
     });
+  }
+
+  /** The copies and primaries that the cluster does not manage, although it could ask about them. */
+  get unknownCopies(): readonly Copy[] {
+    return this.#copies.all.filter(
+      (copy) =>
+        (copy.isStray || copy.isPromotedByHand) &&
+        this.rules.primitives.has(copy.primitive) &&
+        this.isPresent(copy.node) &&
+        this.#isWatched(copy),
+    );
+  }
+
+  /** True if only the patrol can reveal the copy, and nothing keeps it from doing so. */
+  isPatrolled(copy: Copy): boolean {
+    const { isStray, isUnannounced, isHidden, failedTask } = copy;
+    const isUnseen = isStray && isUnannounced && !isHidden && failedTask === null;
+    return isUnseen && this.#looks.areEnabled && !this.#hasTwin(copy);
   }
 
   get hasFormerUses(): boolean {
@@ -167,6 +203,7 @@ export class SiteJudge {
     this.#rulesWithDeleted = this.#deleted.onChange(change);
     this.#untied.onChange(change, this.#ports.now());
     this.#afterMaintenance.onChange(change, this.#ports.now());
+    for (const rules of [before, this.#rules]) this.#providers.onRules(rules, this.#ports.now());
     this.#addVersion();
     this.#revealManualWork();
   }
@@ -176,7 +213,25 @@ export class SiteJudge {
     if (this.#untied.onSettled(busy)) this.#addVersion();
   }
 
+  /** Call for as long as the cluster has the feature level of looks and patrols. */
+  onLooksEnabled(): void {
+    this.#looks.onEnabled(this.#ports.now());
+  }
+
+  /** Called when the DC first sends an operation. */
+  onOrder(order: Place & Pick<Call, "purpose">): void {
+    this.#looks.onWork(this.#ports.now());
+    if (order.purpose === "look") this.#looks.onAsked(order, this.#ports.now());
+  }
+
+  /** Call for as long as no look could be sent to the node. */
+  onUnreachable(node: string): void {
+    this.#looks.onUnreachable(node, this.#ports.now());
+  }
+
   onBegin(call: Call): void {
+    if (call.purpose === "look") this.#copies.of(call).lookingSinceMs = this.#ports.now();
+    if (call.purpose !== undefined) return;
     if (this.#forbidsStops && DISRUPTIVE.has(call.task))
       this.#object(`harmless commands caused the ${describe(call)}`);
     if (call.intervalMs === 0 && !this.#ports.isWrittenOff(call.node)) this.#judge(call);
@@ -189,45 +244,63 @@ export class SiteJudge {
       this.#objectIf(judgeInterruption(call, copy, this.#copies.all));
     this.#objectIf(this.#restarts.judge(call, copy));
     const missingStop = this.#afterMaintenance.onBegin(call, copy, this.rules);
-    if (!this.#ports.judgesOnlyHarm) this.#objectIf(missingStop);
+    if (!this.#ports.judgesOnlyHarm)
+      this.#objectIf(missingStop ?? this.#providers.judge(call, copy, this.rules, this.copies));
     if (call.intervalMs === 0 && call.orderedAtMs !== null) this.#onReached(call.node);
     this.#copies.onBegin(call, this.#ports.now());
   }
 
-  /** `wasBusy` is true if a stop or demotion has failed because a user still ran. */
-  onEnd(call: Call, rc: number, wasBusy = false): void {
+  onEnd(call: Call, rc: number, cause: FailureCause | null = null): void {
+    if (call.purpose === "patrol") return;
+    const nowMs = this.#ports.now();
     const copy = this.#copies.of(call);
-    const isProvoked = wasBusy && this.#objection(call, judgeHarm) !== null;
+    if (call.purpose === "look") return this.#onLookEnd(call, rc, copy);
+    if (call.intervalMs === 0) this.#looks.onEnd(call, rc, copy, nowMs);
+    const isProvoked = cause === "busy" && this.#objection(call, judgeHarm) !== null;
     const isFailure = this.#isFailure(call, rc);
-    const besideUser = isFailure ? this.#objection(call, stopsBesideUser) : null;
-    this.#copies.onEnd(call, rc, this.#ports.now());
+    const falseGround = isFailure ? this.#falseGround(call, rc, copy) : null;
+    const isAbsent =
+      isFailure &&
+      isProbe(call) &&
+      cause !== "timeout" &&
+      this.#looks.areEnabled &&
+      this.#providers.explains(copy, this.rules, this.copies);
+    if (isAbsent) this.#copies.onFruitlessProbe(call, nowMs);
+    else this.#copies.onEnd(call, rc, nowMs);
+    // A probe ends the block that follows a rejected start
+    if (isProbe(call) && rc === RC.notRunning && this.#stops.wasOnlyRejected(copy))
+      copy.failedTask = null;
+    this.#providers.onEnd(copy, { isAbsent });
     this.#afterMaintenance.onEnd(call, rc, copy);
-    this.#rejected.onEnd(call, rc);
+    this.#stops.onEnd(call, rc, copy);
+    if (call.task === "migrate_to")
+      this.#stops.onPossibleCopy(this.#copies.of({ ...call, node: call.target! }));
     this.#restarts.onEnd(call, rc);
+    if (call.task === "monitor") {
+      const isHealthy = !isFailure && rc !== RC.notRunning;
+      this.#oldFailures.onMonitor(call, copy, { isHealthy, isManaged: this.#isWatched(copy) });
+    }
     if (isProvoked) this.#grounds.onProvokedFailure(call.node, describe(call));
-    else if (this.#rejected.explains(call, rc))
-      this.#grounds.onFalseGround(call.node, `the rejected ${describe(call)}`);
     else if (isFailure && this.#afterMaintenance.isFailedSpare(copy))
       this.#grounds.onFalseGround(call.node, `the failed ${describe(call)}, a spare`);
-    else if (besideUser !== null)
-      this.#grounds.onFalseGround(call.node, `the failed ${describe(call)} ${besideUser}`);
-    else if (isFailure) this.onFailure(call);
+    else if (falseGround !== null) this.#grounds.onFalseGround(call.node, falseGround);
+    else if (isFailure) this.#onFailure(call);
     if (call.intervalMs > 0) return;
-    this.#lastWorkAtMs = this.#ports.now();
+    this.#lastWorkAtMs = nowMs;
     this.#revealManualWork();
   }
 
   /** Called if a restarted executor kills the agent. */
   onKill(call: Call): void {
-    if (call.intervalMs === 0) this.onEnd(call, RC.error);
+    if (call.intervalMs === 0 || call.purpose !== undefined) this.onEnd(call, RC.error, "timeout");
     else this.#copies.of(call).monitoringSinceMs = null;
   }
 
-  /** Also called for an operation whose result is lost with its executor. */
-  onFailure({ node, resource, task }: Pick<Call, "node" | "resource" | "task">): void {
-    this.#restarts.onFailure({ resource, task });
-    const primitive = this.#versions.at(-1)?.rules.primitives.get(primitiveOf(resource));
-    if (primitive?.fatalTasks.includes(task) ?? task === "stop") this.onFenceRequest(node);
+  /** Called for an operation whose result is lost with its executor. */
+  onResultLost(call: Place & Pick<Call, "task">): void {
+    if (call.task !== "stop" && call.task !== "monitor")
+      this.#stops.onPossibleCopy(this.#copies.of(call));
+    this.#onFailure({ ...call, intervalMs: 0 });
   }
 
   /** The cleanup of a deleted resource is the request to forget it, even if it runs. */
@@ -242,25 +315,35 @@ export class SiteJudge {
   /** Called when the administrator finds no process of the primitive, and tells the cluster so. */
   onSeenStopped(node: string, id: string): void {
     this.#copies.onSeenStopped(node, id);
+    this.#stops.forget(this.copies.filter((copy) => copy.node === node && copy.primitive === id));
     this.#afterMaintenance.forget((copy) => copy.node === node && copy.primitive === id);
   }
 
   /** Also called when a copy is taken to another place. */
-  onStartByHand(where: Place, { place, isInMaintenance }: ManualStart): void {
+  onStartByHand(where: Place, { place, isUnannounced = false }: ManualStart): void {
     const copy = this.#copies.of(where);
     this.#copies.onStartByHand(copy, place, this.#ports.now());
-    copy.isInMaintenance = isInMaintenance;
+    this.#looks.onWorkByHand(copy, "started", this.#ports.now());
+    copy.isUnannounced = isUnannounced;
+    copy.isInMaintenance = this.isPresent(copy.node) && !(isUnannounced && this.#isWatched(copy));
+    copy.outlastsMembership =
+      copy.isInMaintenance &&
+      this.#looks.areEnabled &&
+      this.rules.primitives.get(copy.primitive)?.isManaged === false;
     copy.isStranded = this.#presence.get(copy.node) === "left";
   }
 
   onPromotionByHand(where: Place): void {
     const copy = this.#copies.of(where);
     this.#copies.onPromotionByHand(copy);
-    copy.isInMaintenance = this.isPresent(copy.node);
+    this.#looks.onWorkByHand(copy, "promoted", this.#ports.now());
+    copy.isInMaintenance = this.isPresent(copy.node) && !this.#isWatched(copy);
   }
 
   onEndByHand(where: Place, role: Role): void {
-    this.#copies.onEndByHand(this.#copies.of(where), role);
+    const copy = this.#copies.of(where);
+    this.#copies.onEndByHand(copy, role);
+    this.#looks.onWorkByHand(copy, "promoted", this.#ports.now());
   }
 
   /** Called when an operation is sent to a node whose operating system shuts down. */
@@ -321,6 +404,8 @@ export class SiteJudge {
           !this.rules.primitives.get(one.primitive)?.isCloned,
       ),
     };
+    if (this.#oldFailures.justifyFencing(node)) this.#grounds.allow(node);
+    this.#stops.onSwitchOff(node, this.#ports.now());
     const objection =
       this.#grounds.provocation(node) ?? (hasFaults ? null : this.#grounds.onSwitchOff(node, load));
     this.#objectIf(objection);
@@ -334,7 +419,9 @@ export class SiteJudge {
   }
 
   onPowerLoss(node: string): void {
-    this.#rejected.onPowerLoss(node);
+    this.#stops.onPowerLoss(node);
+    this.#oldFailures.onPowerLoss(node);
+    this.#providers.onPowerLoss(node, this.#ports.now());
     this.#afterMaintenance.forget((copy) => copy.node === node);
     this.#grounds.onPowerLoss(node);
     this.#copies.onPowerLoss(node, this.#ports.now());
@@ -354,6 +441,65 @@ export class SiteJudge {
       return judgeRefusal(refused, active, this.#objection(call, judgeHarm) !== null);
     });
     return unexplained[0] ?? judgeRest(this.rules, active, nowMs)[0] ?? "";
+  }
+
+  #onFailure(call: Place & Pick<Call, "task" | "intervalMs">): void {
+    const { node, resource, task, intervalMs } = call;
+    this.#restarts.onFailure({ resource, task });
+    const primitive = this.#versions.at(-1)?.rules.primitives.get(primitiveOf(resource));
+    if (!(primitive?.fatalTasks.includes(task) ?? task === "stop")) return;
+    const copy = this.#copies.of(call);
+    if (task === "stop") this.#stops.onFatal(copy);
+    const mayEnd = intervalMs > 0 && primitive?.isManaged === false && this.#looks.areEnabled;
+    if (!mayEnd) return this.onFenceRequest(node);
+    this.#oldFailures.onFailure(copy);
+    this.#grounds.onFalseGround(node, `a failure of ${resource} that has ended`);
+    this.#ports.onFatalFailure(node);
+  }
+
+  /** Describes a failure that must block its resource, or returns null. Call before `copy` shows it. */
+  #falseGround(call: Call, rc: number, copy: Copy): string | null {
+    if (call.task !== "stop") return null;
+    const scene = {
+      rules: this.#rulesWithDeleted,
+      copies: this.copies,
+      hasWholeTable: this.#looks.areEnabled,
+    };
+    const besideUser = this.#objection(call, stopsBesideUser);
+    if (besideUser !== null) return `the failed ${describe(call)} ${besideUser}`;
+    return this.#stops.whyBlocked(call, rc, copy, scene);
+  }
+
+  #onLookEnd(call: Call, rc: number, copy: Copy): void {
+    const nowMs = this.#ports.now();
+    copy.lookingSinceMs = null;
+    copy.endedAtMs.set("look", nowMs);
+    this.#lastWorkAtMs = nowMs;
+    this.#looks.onEnd(call, rc, copy, nowMs);
+    const meaning = meaningOf(call, rc);
+    if (meaning !== RC.ok && meaning !== RC.promoted) return;
+    if (copy.isStray && this.#hasTwin(copy)) return this.#looks.onAmbiguous(copy, nowMs);
+    this.#copies.onFound(call, rc, nowMs);
+    if (copy.has.started) this.#stops.onRunning(call, copy);
+  }
+
+  #hasTwin(copy: Copy): boolean {
+    return hasTwin(copy, this.#copies.all, this.#rulesWithDeleted);
+  }
+
+  /** Objects to the demotion of the only primary, after a switchover by hand. */
+  #unadoptedPrimary(call: Call): string | null {
+    const { task, resource, node, orderedAtMs } = call;
+    if (task !== "demote" || orderedAtMs === null) return null;
+    const own = this.#copies.of(call);
+    if (!own.has.promoted || !own.isTakenByHand || own.endedByHand !== null) return null;
+    const others = this.#copies.all.filter(
+      (one) => one.resource === resource && one.node !== node && one.has.promoted,
+    );
+    const isOverlooked = (one: Copy): boolean =>
+      one.endedByHand === "promoted" && this.#looks.mustFind(one, "promoted", orderedAtMs);
+    if (others.length === 0 || !others.every(isOverlooked)) return null;
+    return `the only primary is not adopted: ${describe(call)} without a look at ${others[0]!.node}`;
   }
 
   #addVersion(): void {
@@ -380,7 +526,7 @@ export class SiteJudge {
   #onReached(node: string): void {
     if (!this.isPresent(node)) return;
     for (const copy of this.#copies.all)
-      if (copy.node === node && copy.isStray && this.#isWatched(copy))
+      if (copy.node === node && copy.isStray && !copy.isUnannounced && this.#isWatched(copy))
         reveal(copy, this.#ports.now());
   }
 
@@ -406,7 +552,9 @@ export class SiteJudge {
   #judge(call: Call): void {
     const objection =
       this.#objection(call, judgeHarm) ??
-      (this.#ports.judgesOnlyHarm ? null : this.#objection(call, judgeOrder));
+      (this.#ports.judgesOnlyHarm
+        ? null
+        : (this.#objection(call, judgeOrder) ?? this.#unadoptedPrimary(call)));
     this.#objectIf(objection);
   }
 
@@ -417,22 +565,31 @@ export class SiteJudge {
   ): string | null {
     const orderedAtMs = call.orderedAtMs ?? 0;
     const copies = this.#copies.all;
-    const known = copies
-      .filter(({ visibleFromMs, isHidden }) => visibleFromMs.started < orderedAtMs && !isHidden)
-      .filter((copy) => !this.#ports.isWrittenOff(copy.node) && !this.#isDeletedUnseen(copy))
-      .map((copy) =>
-        copy.visibleFromMs.promoted < orderedAtMs
-          ? copy
-          : { ...copy, has: { ...copy.has, promoted: false } },
-      );
+    const known = this.#reckonedWith(orderedAtMs, []);
+    const findable = this.#reckonedWith(orderedAtMs, LOOKED_FOR[call.task] ?? []);
     const cannotWait =
       call.orderedAtMs === null ||
       orderedAtMs <= (this.#shuttingDownAtMs.get(call.node) ?? -Infinity);
     const objections = this.#versions
       .filter((_, at) => (this.#versions[at + 1]?.sinceMs ?? Infinity) >= orderedAtMs)
       .filter(({ rules }) => rules.primitives.size > 0)
-      .map(({ rules }) => judge(call, { rules, copies, known, cannotWait }));
+      .map(({ rules }) => judge(call, { rules, copies, known, findable, cannotWait }));
     return objections.includes(null) ? null : (objections[0] ?? null);
+  }
+
+  /** Returns the copies as the cluster must know them, if it looks for these roles. */
+  #reckonedWith(orderedAtMs: number, lookedFor: readonly Role[]): readonly Copy[] {
+    const sees = (copy: Copy, role: Role): boolean =>
+      copy.visibleFromMs[role] < orderedAtMs ||
+      (lookedFor.includes(role) &&
+        this.#looks.mustFind(copy, role, orderedAtMs) &&
+        !(copy.isStray && this.#hasTwin(copy)));
+    return this.#copies.all
+      .filter((copy) => sees(copy, "started") && !copy.isHidden)
+      .filter((copy) => !this.#ports.isWrittenOff(copy.node) && !this.#isDeletedUnseen(copy))
+      .map((copy) =>
+        sees(copy, "promoted") ? copy : { ...copy, has: { ...copy.has, promoted: false } },
+      );
   }
 
   #objectIf(text: string | null): void {
