@@ -89,6 +89,8 @@ export const FAILED_MIGRATION_LEVEL = 9;
 export const SHORT_CLAIM_LEVEL = 9;
 /** From this level on, snapshots have a format that release 0.8.0 refuses. */
 export const GUARDED_SNAPSHOTS_LEVEL = 10;
+/** From this level on, the whole table of failed stops applies, and a probe may lack its provider. */
+export const FAILED_STOP_LEVEL = 10;
 /** From this level on, every node reads the mark `status-only` in the result of a device check. */
 export const STATUS_ONLY_LEVEL = 10;
 /** From this level on, a view records the identity of each member's machine (ADR 0022). */

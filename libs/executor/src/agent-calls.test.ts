@@ -2,10 +2,11 @@
 import { expect, test } from "vitest";
 import { agentCalls } from "./agent-calls.ts";
 import { DefinitionTracker } from "./definition-tracker.ts";
-import { HOLDER_META, RECHECK_META } from "./marks.ts";
+import { BLOCKS_META, HOLDER_META, RECHECK_META } from "./marks.ts";
 
 const agent = { class: "ocf", provider: "p", type: "Disk" };
 const HELD = { [HOLDER_META]: "true" };
+const REJECTED = { [BLOCKS_META]: "rejected-start" };
 const RECHECK = { ...HELD, [RECHECK_META]: "9000" };
 
 function operationOf(task, path, meta = HELD) {
@@ -24,9 +25,9 @@ function run(operation, held, answer) {
   }
 }
 
-/** `a` was found running, `b?` is possible and `c!` was rejected. */
+/** `a` was found running, `b?` is possible, `c!` was rejected and `d-` is a former definition. */
 function heldOf(text) {
-  const STATES = { "": "found", "?": "possible", "!": "rejected" };
+  const STATES = { "": "found", "?": "possible", "!": "rejected", "-": "former" };
   const words = text.split(" ").filter(Boolean);
   return words.map((one) => ({ agent, parameters: { path: one[0] }, state: STATES[one.slice(1)] }));
 }
@@ -74,7 +75,22 @@ test.each([
   ["and stays possible if that fails", "a", "monitor a", RECHECK, "monitor a=7,stop a=1", 202, "a"],
   ["a stop uses the held definition", "a", "stop b", {}, "stop a=0", 0, ""],
   ["and so does a demotion", "a", "demote b", {}, "demote a=0", 0, "a"],
-  ["a stop covers both definitions", "b a", "stop b", {}, "stop b=0,stop a=1", 1, "a"],
+  ["a stop covers both definitions", "b a", "stop b", {}, "stop b=0,stop a=1", 201, "a-"],
+  ["a former definition blocks again", "a-", "stop b", {}, "stop a=1", 201, "a-"],
+  ["also if it cannot be called", "a-", "stop b", {}, "stop a=5", 201, "a-"],
+  ["but the copy's own failure stands", "b a-", "stop b", {}, "stop b=1", 1, "b a-"],
+  [
+    "a probe retires a stopped definition",
+    "a",
+    "monitor b",
+    HELD,
+    "monitor b=0,monitor a=7",
+    0,
+    "b",
+  ],
+  ["a rejected start is probed", "a!", "stop a", REJECTED, "stop a=2,monitor a=7", 0, ""],
+  ["and may be running", "a!", "stop a", REJECTED, "stop a=2,monitor a=0", 2, "a"],
+  ["no probe ends a copy that has run", "a", "stop a", REJECTED, "stop a=2", 2, "a"],
   ["an old one that cannot be called is dropped", "b a", "stop b", {}, "stop b=0,stop a=5", 0, ""],
   ["a correction ends a rejected definition", "b!", "stop c", {}, "stop b=6,stop c=0", 0, ""],
   ["but never an earlier one", "a b!", "stop c", {}, "stop a=5,stop b=6,monitor c=7", 5, "a b!"],
@@ -103,7 +119,7 @@ test.each([
     {},
     "stop b=0,stop a=1",
     201,
-    "a?",
+    "a-",
   ],
   ["a reload replaces the definition", "a", "reload-agent b", {}, "reload-agent b=0", 0, "b"],
 ])("%s", (_name, before, text, meta, script, rc, after) => {
@@ -120,6 +136,7 @@ test("every sequence of operations on three directories", () => {
   const operations = paths.flatMap((path) => [
     ...["start", "stop", "monitor"].map((task) => operationOf(task, path)),
     operationOf("start", path, {}),
+    operationOf("stop", path, REJECTED),
     operationOf("monitor", path, RECHECK),
   ]);
   // A failure may follow the work. A rejection does none, and concerns only an unused directory

@@ -6,6 +6,7 @@
  */
 import { OCF_EXIT } from "@quorate/ocf";
 import type { RunOutcome } from "./effect.ts";
+import { conditionsOf, failedStopRule } from "./failed-stops.ts";
 import {
   cannotCall,
   hasSucceeded,
@@ -16,7 +17,7 @@ import {
 } from "./held-definitions.ts";
 import { isProbe } from "./history.ts";
 import { onFailOf } from "./lasting-failure.ts";
-import { AS_RUNNING_META, RECHECK_META, hasHolder, isRecheck } from "./marks.ts";
+import { AS_RUNNING_META, HOLDER_META, RECHECK_META, hasHolder, isRecheck } from "./marks.ts";
 import type { Definition, Held, Operation } from "./types.ts";
 
 export interface Conclusion {
@@ -38,7 +39,7 @@ export function* agentCalls(operation: Operation, held: Held): AgentCalls {
   if (operation.agent.class === "stonith") return { outcome: yield operation, held };
   if (isProbe(operation)) return yield* probe(operation, held);
   if (operation.task === "stop") {
-    const stopped = yield* stop(operation, held);
+    const stopped = yield* stopOrFindAbsent(operation, held);
     // The ledger ends the holder too
     return onFailOf(operation) === "ignore" ? { ...stopped, held: [] } : stopped;
   }
@@ -78,9 +79,9 @@ function* probe(operation: Operation, before: Held): AgentCalls {
     all.reduceRight((list, { call, outcome }) => heldAfter(list, call, outcome), held);
   const found = answers.find(({ outcome }) => isRunning(outcome));
   if (found !== undefined) {
-    // The other answers change nothing: a definition that is stopped may have left something behind
-    const running = answers.filter(({ outcome }) => isRunning(outcome));
-    const held = after(before, running);
+    // A failure adds no definition beside one that runs
+    const definite = answers.filter(({ outcome }) => isRunning(outcome) || isStopped(outcome));
+    const held = after(before, definite);
     return {
       outcome: found.outcome,
       held,
@@ -117,6 +118,19 @@ function* stopFormerHolder(operation: Operation, held: Held, absence: RunOutcome
   return { ...stopped, outcome: { status: "done", rc: OCF_EXIT.possiblyRunning, exitReason } };
 }
 
+/** An agent that has rejected the start may reject the stop too, and still answer a probe. */
+function* stopOrFindAbsent(operation: Operation, before: Held): AgentCalls {
+  const stopped = yield* stop(operation, before);
+  const { outcome, held } = stopped;
+  if (hasSucceeded(outcome) || outcome.status === "timeout") return stopped;
+  const isProbed = failedStopRule(conditionsOf(operation), outcome.rc)?.result === "probed";
+  if (!isProbed || held.some(({ state }) => state !== "rejected")) return stopped;
+  const probed = yield* probe(probeFor(operation), held);
+  if (!isStopped(probed.outcome)) return { outcome, held: probed.held };
+  const exitReason = withReason("it is not running, although its stop has failed", outcome);
+  return { outcome: { status: "done", rc: OCF_EXIT.ok, exitReason }, held: [] };
+}
+
 /**
  * A definition that can no longer be called is dropped if its agent had rejected it, or if the copy
  * has been found and stopped under another one.
@@ -133,20 +147,18 @@ function* stop(operation: Operation, before: Held): AgentCalls {
     held = heldAfter(held, call, outcome);
     if (hasSucceeded(outcome)) success = outcome;
     else if (cannotCall(outcome)) uncallable.push({ call, outcome });
-    else
-      return {
-        outcome: hasStoppedCopy() && isOnlyPossible(held) ? blocked(outcome) : outcome,
-        held,
-      };
+    else if (hasStoppedCopy() || isOnlyFormer(held)) return failedFurtherCall(outcome, held);
+    else return { outcome, held };
   }
   const left = uncallable.find(({ call }) => mayRun(held, call));
   if (success !== null && (left === undefined || hasStoppedCopy()))
     return { outcome: success, held: [] };
-  const failure = { outcome: (left ?? uncallable.at(-1)!).outcome, held };
+  const { outcome: rejection } = left ?? uncallable.at(-1)!;
+  if (isOnlyFormer(held)) return failedFurtherCall(rejection, held);
+  const failure = { outcome: rejection, held };
   if (left === undefined || before.some((one) => isSameDefinition(one, operation))) return failure;
   // The change may describe the same copy, such as a new path to its configuration file
-  const check = { ...operation, task: "monitor", targetRc: OCF_EXIT.notRunning };
-  if (!isRunning(yield check)) return failure;
+  if (!isRunning(yield probeFor(operation))) return failure;
   const outcome = yield operation;
   return { outcome, held: hasSucceeded(outcome) ? [] : held };
 }
@@ -157,14 +169,24 @@ function runsAsOther(held: Held, definition: Definition): boolean {
   return !mayRun(held, definition) && held.some(({ state }) => state !== "rejected");
 }
 
-function isOnlyPossible(held: Held): boolean {
-  return held.every(({ state }) => state !== "found");
+function isOnlyFormer(held: Held): boolean {
+  return held.length > 0 && held.every(({ state }) => state === "former");
 }
 
-/** The copy itself has stopped, and the failure may be no more than a typo in a failed start. */
-function blocked(outcome: RunOutcome): RunOutcome {
+/** The copy itself has stopped. The list remembers that, so that a later stop ends the same way. */
+function failedFurtherCall(outcome: RunOutcome, held: Held): Conclusion {
+  if (failedStopRule(["former-definition"], outcome.rc) === undefined) return { outcome, held };
   const exitReason = withReason("its stop has failed under an earlier definition", outcome);
-  return { status: "done", rc: OCF_EXIT.stopBlocked, exitReason };
+  return {
+    outcome: { status: "done", rc: OCF_EXIT.stopBlocked, exitReason },
+    held: held.flatMap((one) => (one.state === "rejected" ? [] : { ...one, state: "former" })),
+  };
+}
+
+/** A stop is sent only for a holder, so the answers under all definitions count. */
+function probeFor(stopping: Operation): Operation {
+  const meta = { ...stopping.meta, [HOLDER_META]: "true" };
+  return { ...stopping, task: "monitor", targetRc: OCF_EXIT.notRunning, meta };
 }
 
 function under(operation: Operation, { agent, parameters }: Definition): Operation {

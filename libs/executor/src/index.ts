@@ -45,10 +45,12 @@ export {
   CONFIRMS_META,
   HOLDER_META,
   RECHECK_META,
+  RETRY_META,
   hasHolder,
   isRecheck,
 } from "./marks.ts";
 export type { Blocking } from "./marks.ts";
+export { FAILED_STOP_RULES, conditionsOf, failedStopRule } from "./failed-stops.ts";
 export {
   DISK_META,
   NO_DISK,

@@ -11,8 +11,13 @@ export const HOLDER_META = "quorate_holder";
 export const RECHECK_META = "quorate_recheck";
 /** On such a probe: if it finds the copy running, the plan stays valid. */
 export const CONFIRMS_META = "quorate_confirms";
-/** On a stop: its failure fences no node. The value is a `Blocking`. */
+/**
+ * On a stop: the conditions under which its failure fences no node, each a `Blocking`, separated by
+ * spaces. The log has only the one that has decided.
+ */
 export const BLOCKS_META = "quorate_blocks";
+/** On a stop: it was deferred, and another node now needs the resource. */
+export const RETRY_META = "quorate_retry";
 /**
  * On a recurring monitor: it is called under the definition with which the copy runs. The value
  * names the parameters of the monitor's own `<op>`, separated by spaces.
@@ -30,16 +35,16 @@ const MARKS: ReadonlySet<string> = new Set([
   RECHECK_META,
   CONFIRMS_META,
   BLOCKS_META,
+  RETRY_META,
   AS_RUNNING_META,
   INTERIM_META,
   MIGRATABLE_META,
 ]);
 
-/**
- * `always`: after any failure. `rejection`: only after exit code 2, 5 or 6. `beside-user`: like
- * `always`, but the copy is a known one, which stops while a user of it goes on running.
- */
-export type Blocking = "always" | "rejection" | "beside-user";
+/** See `FAILED_STOP_RULES`. Release 0.8.0 knows only the first three. */
+export type Blocking =
+  | ("always" | "rejection" | "beside-user")
+  | ("never-ran" | "rejected-start" | "failed-probe" | "former-definition" | "fenced-before");
 
 /** What follows the action: a new decision, or first probes of its resource on the other nodes. */
 export type Interim = "decision" | "probes";

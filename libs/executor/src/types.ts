@@ -201,8 +201,9 @@ export interface HeldDefinition extends Definition {
    * - `found`: it was started, or a probe found it running.
    * - `possible`: its start or probe has failed.
    * - `rejected`: the agent refused to start it.
+   * - `former`: its stop has failed, after the copy had stopped under a later definition.
    */
-  readonly state: "found" | "possible" | "rejected";
+  readonly state: "found" | "possible" | "rejected" | "former";
 }
 
 /** The definition that was last found running comes first. */

@@ -81,8 +81,9 @@ export const OF_DC = {
     severity: "critical",
     about: "an operation has failed, and the cluster does nothing more with the resource",
     summary: "{cause}",
-    remedy: "For a fix, run: {command}",
-    command: "quorate why {id}",
+    remedy:
+      "Repair the cause, then run `{command}`. Or stop it by hand, then run `quorate resource confirm-stopped {id} --node {peer}`",
+    command: "quorate resource cleanup {id}",
   },
   "resource-blocked/multiple-active": {
     severity: "critical",
@@ -117,7 +118,7 @@ export const OF_DC = {
   "resource-unconfirmed/beside": {
     about:
       "a copy may run beside the confirmed one, and cannot be stopped; critical if that prevents a recovery",
-    summary: "{cause}. Until that is ruled out, it is not moved or recovered",
+    summary: "{cause}. Until that is ruled out, it starts nowhere else",
     remedy:
       "Stop it there by hand, and repair the agent's fault: see `{command}`. Then run `quorate resource cleanup {resource} --node {node}`",
     command: "quorate resource log {resource}",

@@ -173,6 +173,7 @@ export {
   isUnconfirmed,
   notedPlaces,
 } from "./state/copy-state.ts";
+export { isMereTypo, stopConditions } from "./state/stop-conditions.ts";
 export { lastCallOf } from "./state/resource-activity.ts";
 export type { Place } from "./state/ledger-notes.ts";
 export { maintenanceSettings } from "./state/maintenance-settings.ts";

@@ -370,8 +370,8 @@ describe("a rejected definition", () => {
     { name: "has run before", size: 0, rc: { start: 5, stop: 5 } },
     { name: "fails to stop in another way", size: 1, rc: { start: 6, stop: 1 } },
     { name: "has failed to start in another way", size: 1, rc: { start: 1, stop: 6 } },
-  ])("is no excuse if it $name", ({ size, rc }) => {
-    const site = settled();
+  ])("is no excuse below feature level 10 if it $name", ({ size, rc }) => {
+    const site = settled({ ...DB, world: { foundingLevel: 9 } });
     edit(site, "db", metaOf("db", { "target-role": "Stopped" }));
     setSize(site, "db", size);
     site.exitCode = ({ task, node }) => (node === "n1" ? (rc[task] ?? null) : null);
@@ -483,8 +483,8 @@ describe("the confirmed copy is not restarted", () => {
     expect([onN1(site), site.offs]).toEqual([[], ["n3"]]);
   });
 
-  test("if a phantom's stop fails after a cleanup, which fences as before", () => {
-    const site = settled();
+  test("if a phantom's stop fails after a cleanup, which fences below feature level 10", () => {
+    const site = settled({ ...DB, world: { foundingLevel: 9 } });
     site.exitCode = (call) => (site.offs.length === 0 ? broken(call) : null);
     site.cleanup("db");
     site.run(30_000);

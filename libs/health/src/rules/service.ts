@@ -18,10 +18,10 @@ export interface FailCountFacts {
 
 /** `paused` is a silent node whose announced pause or drill holds actions back. */
 export function shortfallFinding(shortfall: Shortfall, paused: NodeName | null = null): Finding {
-  const { name, resource, node, id, cause, extraMs, awaits } = shortfall;
+  const { name, resource, node, id, cause, peer = "", extraMs, awaits } = shortfall;
   if (awaits?.isPlanned === true && paused !== null)
     return finding("resource-stopped/paused", { resource, id, peer: paused });
-  const found = finding(name, { resource: resource!, node: node!, id, cause });
+  const found = finding(name, { resource: resource!, node: node!, id, cause, peer });
   if (extraMs === undefined) return found;
   return { ...found, delayMs: extraMs + (entryOf(found).delayMs ?? 0) };
 }

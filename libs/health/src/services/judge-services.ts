@@ -96,13 +96,15 @@ function abandoned(cluster: Cluster, top: Resource, leaves: readonly Resource[])
   const mayHaveMoved = leaves.some((leaf) => isActiveOnSeveral(leaf) && awaitsProbe(leaf));
   const blocked = leaves.find((leaf) => leaf.blocked && (leaf.failed || !mayHaveMoved));
   if (blocked !== undefined) {
-    return isActiveOnSeveral(blocked)
-      ? about("resource-blocked/multiple-active", blocked, activeNodes(blocked).join(", "))
-      : about(
-          "resource-blocked/failure",
-          blocked,
-          blockedText(blocked.configId, cluster.failedOperations),
-        );
+    const { configId } = blocked;
+    const stop = cluster.failedOperations.find(
+      ({ resource, task }) => task === "stop" && resource.replace(/:\d+$/, "") === configId,
+    );
+    if (stop === undefined && isActiveOnSeveral(blocked))
+      return about("resource-blocked/multiple-active", blocked, activeNodes(blocked).join(", "));
+    const cause = blockedText(configId, cluster.failedOperations);
+    const peer = stop?.node ?? activeNodes(blocked)[0] ?? "NODE";
+    return { ...about("resource-blocked/failure", blocked, cause), peer };
   }
   const isStranded = (leaf: Resource): boolean =>
     leaf.runningOn.some(({ stranded }) => stranded.includes(leaf));

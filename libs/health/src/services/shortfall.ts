@@ -14,6 +14,8 @@ export interface Shortfall {
   /** The affected part of `resource`. */
   readonly id: string;
   readonly cause: string;
+  /** For a blocked resource: the node on which it may still run. */
+  readonly peer?: string;
   /**
    * Set for an outage: the top-level resources that it depends on, and that do not serve either.
    */

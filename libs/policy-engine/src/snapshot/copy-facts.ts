@@ -33,7 +33,10 @@ export function listedCopies(source: CopySource, disputed: readonly Place[]): Li
 
 function listed(source: CopySource, copy: Copy, isDisputed: boolean): ListedCopy | null {
   const condition = source.nodes.get(copy.node)?.condition;
-  if (isOutweighed(source, copy)) {
+  // The scheduler would block the resource, and so never ask for it on another node
+  const isDeferred =
+    copy.state === "deferred" && condition === "member" && isConfigured(source, copy);
+  if (isDeferred || isOutweighed(source, copy)) {
     const { resolvedBy } = COPY_RULES[copy.state];
     const needs = copy.isOutdated && resolvedBy !== "fencing" ? "probe" : resolvedBy!;
     if (condition === "member") return { ...copy, assumed: "stopped", needs };
@@ -64,8 +67,7 @@ function isOutweighed(source: CopySource, copy: Copy): boolean {
   if (!isUnconfirmed(copy) && resourceHistory(cib, node, resource) === null) return false;
   const primitive = configuredId(resource);
   // All copies of a deleted resource must stop, so none needs protection from an unconfirmed one
-  if (doubt === undefined && !resourceIndex({ cib, index: null }).topOf.has(primitive))
-    return false;
+  if (doubt === undefined && !isConfigured(source, copy)) return false;
   const holders = holdersOf(ledger, resource).filter(
     (holder) => holder.resource === resource && holder.callId !== undefined,
   );
@@ -84,6 +86,10 @@ function isOutweighed(source: CopySource, copy: Copy): boolean {
     rivals.length >= limit("started") ||
     (wasPromoted && primaries > 0 && primaries >= limit("promoted"))
   );
+}
+
+function isConfigured({ cib }: CopySource, { resource }: Place): boolean {
+  return resourceIndex({ cib, index: null }).topOf.has(configuredId(resource));
 }
 
 /** A holder that cannot be probed has at least been seen to run. */

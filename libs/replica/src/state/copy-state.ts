@@ -2,6 +2,7 @@
  * What the cluster knows about one resource on one node: a view of the history, the ledger and its
  * notes. It is never stored, and no command may depend on it. The interlock does not use it, so
  * that it shares none of its mistakes. docs/internals/interlock.md prints `COPY_RULES`.
+ * What a failed stop causes is in libs/executor/src/failed-stops.ts.
  */
 import { type XmlElement, child } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
@@ -22,9 +23,8 @@ export interface CopyRule {
   readonly counts: "no" | "yes" | "as last known" | "unless outweighed";
   /** Whether it may serve a user. */
   readonly serves: "no" | "yes" | "unknown";
-  readonly resolvedBy: "probe" | "stop" | "fencing" | "administrator" | null;
-  /** What its failed stop causes. `as before`: as in the state with which the doubt began. */
-  readonly failedStop: "fences" | "blocks" | "blocks if rejected" | "as before" | "is not tried";
+  /** `later stop`: one that is sent only when another node needs the resource. */
+  readonly resolvedBy: "probe" | "stop" | "later stop" | "fencing" | "administrator" | null;
 }
 
 export type CopyState =
@@ -35,6 +35,7 @@ export type CopyState =
       | "rejected"
       | "invalid"
       | "cleanedUp"
+      | "deferred"
       | "blocked"
       | "failedStop"
     )
@@ -45,7 +46,7 @@ export type CopyState =
  * - `doubt` is set from a failure until an operation succeeds. No state up to `unverified` has one.
  * - `crashedAs` is set in `crashed`, and may be set in each later state but `unverified`.
  * - An outdated copy is neither `absent` nor `active`.
- * - A copy whose stop is not tried is a holder on a member.
+ * - An unconfirmed copy is a holder on a member.
  */
 export interface Copy extends Place {
   readonly state: CopyState;
@@ -65,22 +66,23 @@ export interface Doubt extends Pick<DoubtfulCopy, "isUnexpected" | "followsMaint
 }
 
 export const COPY_RULES: Readonly<Record<CopyState, CopyRule>> = {
-  absent: rule("no operation shows it", "no", "no", null, "fences"),
-  active: rule("its last operation shows it", "yes", "yes", null, "fences"),
-  crashed: rule("a monitor has found it not running", "yes", "no", "stop", "fences"),
-  unverified: rule("a probe is due", "as last known", "unknown", "probe", "fences"),
-  failedProbe: possible("its probe has failed", "stop", "fences"),
-  failedRecheck: possible("the same after a maintenance, without a holder", "stop", "blocks"),
-  rejected: possible("the agent rejects a new definition", "stop", "blocks if rejected"),
-  invalid: rule("its probe rejects a parameter", "no", "no", "administrator", "as before"),
-  cleanedUp: possible("the failure was cleaned up", "probe", "as before"),
-  blocked: possible("its stop has failed too", "administrator", "as before"),
-  failedStop: possible("the same, with `on-fail=fence`", "fencing", "as before"),
+  absent: rule("no operation shows it", "no", "no", null),
+  active: rule("its last operation shows it", "yes", "yes", null),
+  crashed: rule("a monitor has found it not running", "yes", "no", "stop"),
+  unverified: rule("a probe is due", "as last known", "unknown", "probe"),
+  failedProbe: possible("its probe has failed", "stop"),
+  failedRecheck: possible("the same after a maintenance, without a holder", "stop"),
+  rejected: possible("the agent rejects a new definition", "stop"),
+  invalid: rule("its probe rejects a parameter", "no", "no", "administrator"),
+  cleanedUp: possible("the failure was cleaned up", "probe"),
+  blocked: possible("its stop has failed too", "administrator"),
+  deferred: possible("the same, and the stop is tried again", "later stop"),
+  failedStop: possible("the same, with `on-fail=fence`", "fencing"),
   cannotProbe: {
-    ...possible("the probes of a holder exit with 2 or 5", "probe", "is not tried"),
+    ...possible("the probes of a holder exit with 2 or 5", "probe"),
     serves: "unknown",
   },
-  neverRan: possible("the same, after a rejected start", "probe", "is not tried"),
+  neverRan: possible("the same, after a rejected start", "probe"),
 };
 
 /** Its CIB must have the last known states: see `lastKnownCib`. */
@@ -127,7 +129,7 @@ export function notedPlaces(source: CopySource): readonly Place[] {
 
 /** True for a holder whose probes prove nothing, and whose stop would fail in the same way. */
 export function isUnconfirmed({ state }: Copy): boolean {
-  return COPY_RULES[state].failedStop === "is not tried";
+  return state === "cannotProbe" || state === "neverRan";
 }
 
 function outdatedPlaces(source: CopySource): readonly Place[] {
@@ -146,7 +148,7 @@ function isOutdatedOn({ notes }: CopySource, node: NodeName, history: XmlElement
 }
 
 function failureOf(
-  { isUnexpected, followsMaintenance, blocks, isFatal }: DoubtfulCopy,
+  { isUnexpected, followsMaintenance, blocks, isFatal, isDeferred }: DoubtfulCopy,
   history: XmlElement | null,
 ): { readonly state: CopyState; readonly doubt: Doubt } {
   const last = history === null ? undefined : lastCallOf(history);
@@ -154,7 +156,7 @@ function failureOf(
   const rc = Number(last?.attributes["rc-code"]);
   const what = `its ${task === "monitor" ? "probe" : task} there has failed`;
   const doubt: Doubt = {
-    origin: blocks === "always" || blocks === "rejection" ? ORIGINS[blocks] : "failedProbe",
+    origin: blocks === null ? "failedProbe" : ORIGINS[blocks],
     detail: reason === "" ? what : `${what} (${reason})`,
     isUnexpected,
     ...(followsMaintenance && { followsMaintenance }),
@@ -164,6 +166,10 @@ function failureOf(
   if (task === "monitor" && rc === OCF_EXIT.invalidParameter)
     return { state: "invalid", doubt: { ...doubt, correctable: task } };
   if (task !== "stop") return { state: doubt.origin, doubt };
+  if (isDeferred === true) {
+    const detail = `${doubt.detail}, and is tried again once no confirmed copy runs`;
+    return { state: "deferred", doubt: { ...doubt, detail, correctable: task } };
+  }
   if (BLOCKING_CODES.includes(rc))
     return { state: "blocked", doubt: { ...doubt, correctable: task } };
   return { state: isFatal === true ? "failedStop" : "blocked", doubt };
@@ -174,15 +180,10 @@ function rule(
   counts: CopyRule["counts"],
   serves: CopyRule["serves"],
   resolvedBy: CopyRule["resolvedBy"],
-  failedStop: CopyRule["failedStop"],
 ): CopyRule {
-  return { about, counts, serves, resolvedBy, failedStop };
+  return { about, counts, serves, resolvedBy };
 }
 
-function possible(
-  about: string,
-  resolvedBy: CopyRule["resolvedBy"],
-  failedStop: CopyRule["failedStop"],
-): CopyRule {
-  return rule(about, "unless outweighed", "no", resolvedBy, failedStop);
+function possible(about: string, resolvedBy: CopyRule["resolvedBy"]): CopyRule {
+  return rule(about, "unless outweighed", "no", resolvedBy);
 }

@@ -4,10 +4,10 @@
  */
 import type { NodeName, ResourceId } from "@quorate/core";
 import {
-  BLOCKS_META,
   type Blocking,
   type Operation,
   type OperationResult,
+  conditionsOf,
   hasHolder,
   isFailure,
   isProbe,
@@ -28,6 +28,19 @@ const INCONCLUSIVE: ReadonlySet<number> = new Set([
   OCF_EXIT.invalidParameter,
   OCF_EXIT.notInstalled,
 ]);
+
+/**
+ * The doubt that a blocked stop implies if none is noted: most failed starts leave none, and a claim
+ * may lack the result that has caused the mark.
+ */
+const DOUBTS_BY_RULE: Partial<Record<Blocking, Doubt>> = {
+  always: { isUnexpected: true, blocks: "always" },
+  rejection: { isUnexpected: true, blocks: "rejection", followsStart: "rejected" },
+  "rejected-start": { isUnexpected: true, blocks: null, followsStart: "rejected" },
+  "failed-probe": { isUnexpected: true, blocks: null },
+  "never-ran": { isUnexpected: true, blocks: null, followsStart: "failed" },
+  "fenced-before": { isUnexpected: true, blocks: null, followsStart: "failed" },
+};
 
 type Ledgered = Pick<Replica, "nodes" | "ledger">;
 
@@ -81,7 +94,7 @@ export function pruneInconclusive(replica: Replica): void {
 
 /** Call for every result that was not cancelled, in the order of the calls. */
 export function noteDoubt(replica: Replica, node: NodeName, result: OperationResult): void {
-  const { doubtful, proven } = replica.notes;
+  const { doubtful, proven, fencedStops } = replica.notes;
   const { operation } = result;
   const { resource, task, intervalMs } = operation;
   if (intervalMs > 0 || task === "notify") return;
@@ -90,6 +103,7 @@ export function noteDoubt(replica: Replica, node: NodeName, result: OperationRes
   const isUnproven = (): boolean => !known.includes(digestOf(operation));
   if (showsDefinition(result) && isUnproven())
     proven.set(primitive, [digestOf(operation), ...known].slice(0, PROVEN_PER_PRIMITIVE_MAX));
+  if (showsDefinition(result)) fencedStops.delete(primitive);
   const doubt = doubtAfter(result, doubtful.get(key), isUnproven);
   const bootId = replica.nodes.get(node)?.bootId ?? null;
   if (doubt === null) doubtful.delete(key);
@@ -98,14 +112,15 @@ export function noteDoubt(replica: Replica, node: NodeName, result: OperationRes
 
 /** Call after a command that may have ended holders without a result, or deleted primitives. */
 export function pruneDoubts(replica: Replica): void {
-  const { doubtful, proven } = replica.notes;
+  const { doubtful, proven, fencedStops } = replica.notes;
   for (const [key, copy] of doubtful) if (isOver(replica, copy)) doubtful.delete(key);
   const { topOf } = resourceIndex(replica);
-  for (const id of proven.keys())
-    if (!topOf.has(id) && !replica.ledger.holders.has(id)) proven.delete(id);
+  for (const noted of [proven, fencedStops])
+    for (const id of noted.keys())
+      if (!topOf.has(id) && !replica.ledger.holders.has(id)) noted.delete(id);
 }
 
-type Doubt = Pick<DoubtfulCopy, "isUnexpected" | "blocks" | "followsMaintenance" | "isFatal">;
+type Doubt = Omit<DoubtfulCopy, keyof Place | "bootId">;
 
 function doubtAfter(
   result: OperationResult,
@@ -113,29 +128,38 @@ function doubtAfter(
   isUnproven: () => boolean,
 ): Doubt | null {
   const { operation, rc } = result;
-  const { task, meta, targetRc } = operation;
+  const { task, targetRc } = operation;
   if (!isFailure(result) || evidenceOf(result) === "stopped") return null;
-  if (task === "stop") {
-    if (rc === OCF_EXIT.stopBlocked) {
-      // A claim may lack the result that has caused the mark
-      const blocks = meta[BLOCKS_META] as Blocking | undefined;
-      const isInDoubt = blocks !== undefined && blocks !== "beside-user";
-      return earlier ?? (isInDoubt ? { isUnexpected: true, blocks } : null);
-    }
-    const fences = rc !== OCF_EXIT.neverRun && (meta["on_fail"] ?? "fence") === "fence";
-    return earlier === undefined ? null : { ...earlier, ...(fences && { isFatal: true }) };
-  }
+  if (task === "stop") return doubtAfterStop(result, earlier);
   const isRejected = isRejection(rc) && isUnproven();
-  if (task === "start") return isRejected ? { isUnexpected: true, blocks: "rejection" } : null;
+  if (task === "start")
+    return isRejected
+      ? { isUnexpected: true, blocks: "rejection", followsStart: "rejected" }
+      : null;
   if (!isProbe(operation) || rc === OCF_EXIT.promotedFailed) return null;
   if (isRejection(rc) && !isRejected) return null;
   const isUnexpected =
     earlier?.isUnexpected ?? (!hasHolder(operation) && targetRc === OCF_EXIT.notRunning);
+  const origin = {
+    isUnexpected,
+    ...(earlier?.followsStart && { followsStart: earlier.followsStart }),
+  };
   if (rc === OCF_EXIT.possiblyRunning || earlier?.blocks === "always")
-    return { isUnexpected, blocks: "always" };
+    return { ...origin, blocks: "always" };
   const followsMaintenance = isRecheck(operation) || earlier?.followsMaintenance === true;
   const blocks = isRejected ? "rejection" : null;
-  return { isUnexpected, blocks, ...(followsMaintenance && { followsMaintenance }) };
+  return { ...origin, blocks, ...(followsMaintenance && { followsMaintenance }) };
+}
+
+function doubtAfterStop({ operation, rc }: OperationResult, earlier?: Doubt): Doubt | null {
+  const [rule] = rc === OCF_EXIT.stopBlocked ? conditionsOf(operation) : [];
+  const known = earlier ?? (rule && DOUBTS_BY_RULE[rule]);
+  if (known === undefined) return null;
+  const { isDeferred: _over, ...doubt } = known;
+  if (rule === "failed-probe") return { ...doubt, isDeferred: true };
+  const isBlocked = rc === OCF_EXIT.stopBlocked || rc === OCF_EXIT.neverRun;
+  const fences = !isBlocked && (operation.meta["on_fail"] ?? "fence") === "fence";
+  return { ...doubt, ...(fences && { isFatal: true }) };
 }
 
 /** A confirmed stop does not end the record: the next probe and stop may fail in the same way. */

@@ -26,7 +26,11 @@ export interface DoubtfulCopy extends Place {
   /** True if the resource was not known on the node before that failure. */
   readonly isUnexpected: boolean;
   /** When a failure of its stop blocks the resource, instead of having the node fenced. */
-  readonly blocks: Blocking | null;
+  readonly blocks: Extract<Blocking, "always" | "rejection"> | null;
+  /** Set if the doubt began with a start: one that the agent has rejected, or any other failure. */
+  readonly followsStart?: "rejected" | "failed";
+  /** True if its stop has failed, and is tried again when another node needs the resource. */
+  readonly isDeferred?: true;
   /** True if the probe that first failed followed maintenance. */
   readonly followsMaintenance?: true;
   /** True if its stop has failed, and `on-fail` asks for the fencing of the node. */
@@ -102,6 +106,8 @@ export interface LedgerNotes {
   readonly lostCopies: Map<ResourceId, NodeName>;
   /** The nodes whose current boot is not the first that the cluster has admitted. */
   readonly rebooted: Set<NodeName>;
+  /** The primitives for whose failed stop a node was fenced, and that have not run since. */
+  readonly fencedStops: Set<ResourceId>;
 }
 
 type Entries<V> = readonly (readonly [string, V])[];
@@ -122,6 +128,7 @@ export interface StoredNotes {
   readonly failedMigrations: Entries<FailedMigration>;
   readonly lostCopies: Entries<NodeName>;
   readonly rebooted: readonly NodeName[];
+  readonly fencedStops: readonly ResourceId[];
 }
 
 export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
@@ -142,6 +149,7 @@ export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
     failedMigrations: new Map(stored.failedMigrations),
     lostCopies: new Map(stored.lostCopies),
     rebooted: new Set(stored.rebooted),
+    fencedStops: new Set(stored.fencedStops),
   };
 }
 
@@ -159,6 +167,7 @@ export function storedNotes({
   failedMigrations,
   lostCopies,
   rebooted,
+  fencedStops,
 }: LedgerNotes): StoredNotes {
   return {
     formerOrders,
@@ -175,5 +184,6 @@ export function storedNotes({
     failedMigrations: [...failedMigrations],
     lostCopies: [...lostCopies],
     rebooted: [...rebooted],
+    fencedStops: [...fencedStops],
   };
 }

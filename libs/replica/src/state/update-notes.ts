@@ -14,6 +14,7 @@ import { dateLostRoles, noteDissolvedClones, noteRole, pruneLastRoles } from "./
 import { pruneLostCopies } from "./lost-copies.ts";
 import { updateRechecks } from "./rechecks.ts";
 import type { Replica } from "./replica.ts";
+import { noteFencedStops } from "./stop-conditions.ts";
 
 /** The commands that can end a holder without a result, or delete a primitive. */
 const PRUNING: ReadonlySet<Command["kind"]> = new Set([
@@ -48,6 +49,8 @@ export function updateNotes(replica: Replica, command: Command, before: Cib): vo
       { node: command.node, atMs: command.atMs, isClaim: true },
       command.history,
     );
+  if (command.kind === "fenceStarted" && command.action !== "on")
+    noteFencedStops(replica, command.target);
   pruneFailedMigrations(replica);
   pruneLostCopies(replica);
   pruneInconclusive(replica);

@@ -155,7 +155,7 @@ function resourceObstacles({
           `${own.configId} may still run on the stopped node ${stopped}, and starts nowhere ` +
           `else. Run \`quorate node start ${stopped}\`, or fence the node`,
       });
-    else if (own.blocked && own.runningOn.length > 1)
+    else if (own.blocked && own.runningOn.length > 1 && !hasFailedStop(own.configId, state))
       lines.push({
         text:
           `Its multiple-active is block: stop ${own.configId} manually on all nodes but one, ` +
@@ -187,6 +187,10 @@ function hasNoMaintenance({ options, nodes, resources }: Decision["state"]): boo
     !maintained &&
     resources.some(({ managed }) => managed)
   );
+}
+
+function hasFailedStop(id: string, { failedOperations }: Decision["state"]): boolean {
+  return failedOperations.some(({ resource, task }) => task === "stop" && plainId(resource) === id);
 }
 
 export function blockedText(id: string, failed: readonly FailedOperation[]): string {

@@ -1,6 +1,11 @@
 /** The deliberate bugs that a fallible administrator exposes. Each removes one rule. */
 import { type Cib, child } from "@quorate/cib";
-import { BLOCKS_META, DefinitionTracker, RECHECK_META } from "@quorate/executor";
+import {
+  type Blocking,
+  DefinitionTracker,
+  FAILED_STOP_RULES,
+  RECHECK_META,
+} from "@quorate/executor";
 import { GRAPH_PASSES, MemberChanges } from "@quorate/policy-engine";
 import {
   type Replica,
@@ -119,11 +124,12 @@ export function spoiledInput(cib: Cib, world: Mutated): Cib {
   );
 }
 
-function withoutBlocking(kind: string): Undo {
-  return withMeta((meta) => {
-    const { [BLOCKS_META]: blocks, ...others } = meta;
-    return blocks === kind ? others : meta;
-  });
+/** Removes one row from the table of failed stops. */
+function withoutBlocking(name: Blocking): Undo {
+  const rules = FAILED_STOP_RULES as (typeof FAILED_STOP_RULES)[number][];
+  const at = rules.findIndex((rule) => rule.name === name);
+  const removed = rules.splice(at, 1);
+  return () => void rules.splice(at, 0, ...removed);
 }
 
 /** Changes the meta attributes of every action, once the DC has marked it. */

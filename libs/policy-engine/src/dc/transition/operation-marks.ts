@@ -7,11 +7,13 @@ import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import {
   BLOCKS_META,
-  type Blocking,
   HOLDER_META,
   INTERIM_META,
   type Interim,
   type OperationResult,
+  RETRY_META,
+  conditionsOf,
+  failedStopRule,
   hasHolder,
   isFailure,
   isProbe,
@@ -22,25 +24,19 @@ import {
 import { OCF_EXIT, ocfExitName } from "@quorate/ocf";
 import {
   type Replica,
-  COPY_RULES,
-  type CopyRule,
-  copyAt,
   hasInconclusiveProbe,
   holderAt,
   isInconclusive,
   holderDefinition,
   holdersOf,
   isArrival,
+  isMereTypo,
   lastKnownCib,
   resourceHistory,
+  stopConditions,
 } from "@quorate/replica";
 import type { Action, Graph } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
-
-const BLOCKING: Partial<Record<CopyRule["failedStop"], Blocking>> = {
-  blocks: "always",
-  "blocks if rejected": "rejection",
-};
 
 export function withOperationMarks(graph: Graph, replica: Replica): Graph {
   const known = lastKnownCib(replica);
@@ -78,11 +74,7 @@ export function resultsForLog(
 function withMarksApplied(result: OperationResult, isPromoted: boolean): OperationResult {
   const { operation, rc } = result;
   if (!isFailure(result)) return result;
-  if (operation.task === "stop") {
-    const blocks = operation.meta[BLOCKS_META];
-    const isBlocked = blocks === "rejection" ? isRejection(rc) : blocks !== undefined;
-    return isBlocked && rc !== OCF_EXIT.neverRun ? recoded(result, OCF_EXIT.stopBlocked) : result;
-  }
+  if (operation.task === "stop") return withStopRuleApplied(result);
   if (!isRecheck(operation) || rc === OCF_EXIT.promotedFailed) return result;
   // "Not configured" would stop the resource on all nodes
   if (isRejection(rc)) return recoded(result, OCF_EXIT.invalidParameter);
@@ -90,6 +82,14 @@ function withMarksApplied(result: OperationResult, isPromoted: boolean): Operati
   // The probe replaces the record of the promotion, and the copy still needs its demotion
   const keepsRole = isPromoted && rc !== OCF_EXIT.possiblyRunning;
   return keepsRole ? recoded(result, OCF_EXIT.promotedFailed) : result;
+}
+
+function withStopRuleApplied(result: OperationResult): OperationResult {
+  const { operation, rc } = result;
+  const rule = failedStopRule(conditionsOf(operation), rc);
+  if (rule === undefined || rc === OCF_EXIT.neverRun) return result;
+  const meta = { ...operation.meta, [BLOCKS_META]: rule.name };
+  return recoded({ ...result, operation: { ...operation, meta } }, OCF_EXIT.stopBlocked);
 }
 
 /**
@@ -133,15 +133,17 @@ function underArrivedDefinition(
 
 function marksOf(action: OperationAction, replica: Replica): Record<string, string> | null {
   if (action.task === "stop") {
-    const { state, doubt } = copyAt(replica, action);
-    const blocks = BLOCKING[COPY_RULES[doubt?.origin ?? state].failedStop];
-    return blocks === undefined || BLOCKS_META in action.meta ? null : { [BLOCKS_META]: blocks };
+    if (BLOCKS_META in action.meta) return null;
+    const conditions = stopConditions(replica, action).filter(
+      (name) => name !== "failed-probe" || !(RETRY_META in action.meta),
+    );
+    return conditions.length === 0 ? null : { [BLOCKS_META]: conditions.join(" ") };
   }
   if (!isProbe(action) && action.task !== "start") return null;
   const isHeld = holdersOf(replica.ledger, action.resource).some(
     ({ resource, node }) => node === action.node && resource === action.resource,
   );
-  return isHeld ? { [HOLDER_META]: "true" } : null;
+  return isHeld && !isMereTypo(replica, action) ? { [HOLDER_META]: "true" } : null;
 }
 
 function recoded(result: OperationResult, rc: number): OperationResult {

@@ -8,6 +8,7 @@ import {
   pinsOfSurvivors,
 } from "./begun-migrations.ts";
 import { completeClones } from "./clone-completion.ts";
+import { retriesOfDeferred } from "./deferred-stops.ts";
 import { holdDepartures } from "./departures.ts";
 import {
   avoidFailedTargets,
@@ -57,6 +58,7 @@ export const FACT_RULES: readonly FactRule[] = [
 export const PLACEMENT_RULES: readonly PlacementRule[] = [
   stopsOfOutweighed,
   pinsOfUnconfirmed,
+  retriesOfDeferred,
   pinsBesideDoubts,
   pinsOfSurvivors,
   bansBesideUnseen,

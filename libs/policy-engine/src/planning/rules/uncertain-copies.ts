@@ -3,7 +3,8 @@
  * known to run. A node is fenced only for a stop that has failed there.
  * Source: docs/internals/interlock.md.
  */
-import { BLOCKS_META, CONFIRMS_META, RECHECK_META, isProbe } from "@quorate/executor";
+import { relationsOf, topIdOf } from "@quorate/cib";
+import { BLOCKS_META, CONFIRMS_META, RECHECK_META, RETRY_META, isProbe } from "@quorate/executor";
 import { type Refusal, limitOf, usesOf } from "@quorate/interlock";
 import { operationDigest } from "@quorate/ocf";
 import { configuredId, isUnconfirmed, lastCallOf, resourceHistory } from "@quorate/replica";
@@ -84,7 +85,7 @@ export function pinsOfUnconfirmed({ facts }: Draft): readonly Restriction[] {
 export function pinsBesideDoubts(draft: Draft): readonly Restriction[] {
   const { configuration, decision, mayPin } = draft;
   const doubts = [
-    ...lastingDoubts(draft),
+    ...lastingDoubts(draft).filter((copy) => !yieldsToRecovery(copy, draft)),
     ...judged(draft).filter(
       (copy) => copy.assumed === "stopped" && isUnconfirmed(copy) && mayPin(copy.node),
     ),
@@ -134,10 +135,12 @@ export function resolveDoubts({ actions }: Graph, draft: Draft): Ruling {
   const spared = placesOf(
     judged(draft).filter(({ needs, doubt }) => needs === "stop" && doubt?.followsMaintenance),
   );
-  const marks = actions
-    .filter(isOperation)
-    .filter((action) => action.task === "stop" && spared.has(action))
-    .map(({ id }) => ({ action: id, meta: { [BLOCKS_META]: "always" } }));
+  const retried = placesOf(judged(draft).filter(({ needs }) => needs === "later stop"));
+  const marks = actions.filter(isOperation).flatMap((action): readonly Mark[] => {
+    if (action.task !== "stop") return [];
+    if (spared.has(action)) return [{ action: action.id, meta: { [BLOCKS_META]: "always" } }];
+    return retried.has(action) ? [{ action: action.id, meta: { [RETRY_META]: "true" } }] : [];
+  });
   const refusals = lastingDoubts(draft).map((copy) => ({
     ...refusalOf(copy, { rule: "possible", task: "stop" }),
     detail: copy.doubt!.detail,
@@ -174,7 +177,7 @@ export function markRechecks({ actions }: Graph, { facts, unrestricted }: Draft)
 }
 
 /** Deletes the history of each rejected call whose parameters have changed, so a probe follows. */
-function corrections(draft: Draft): readonly Action[] {
+export function corrections(draft: Draft): readonly Action[] {
   const { cib, unrestricted } = draft;
   const rejected = judged(draft).filter(
     ({ doubt, node }) =>
@@ -205,8 +208,27 @@ function lastingDoubts(draft: Draft): readonly ListedCopy[] {
   );
 }
 
+/**
+ * True for a deferred stop whose resource is tied to one that has failed. A pin would hold that
+ * recovery. So the confirmed copy stops, and the next plan tries the deferred stop again.
+ */
+function yieldsToRecovery({ resource, needs }: ListedCopy, draft: Draft): boolean {
+  if (needs !== "later stop") return false;
+  const { configuration, unrestricted } = draft;
+  const setOf = (id: string): string =>
+    relationsOf(configuration).mandatory(topIdOf(configuration, id));
+  const unclean = unrestricted.state.nodes.filter((node) => node.unclean).map(({ name }) => name);
+  return unrestricted.state.resources.some(
+    ({ configId, failed, managed, runningOn }) =>
+      managed &&
+      configId !== configuredId(resource) &&
+      runningOn.some((node) => failed || unclean.includes(node)) &&
+      setOf(configId) === setOf(resource),
+  );
+}
+
 /** A node without quorum resolves no doubt. */
-function judged({ facts, unrestricted }: Draft): readonly ListedCopy[] {
+export function judged({ facts, unrestricted }: Draft): readonly ListedCopy[] {
   return unrestricted.state.haveQuorum ? facts.copies : [];
 }
 

@@ -1,0 +1,73 @@
+/**
+ * Finds the conditions of `FAILED_STOP_RULES` that the log shows before a stop is sent.
+ * Source: docs/internals/interlock.md.
+ */
+import { FAILED_STOP_LEVEL, type NodeName, type ResourceId } from "@quorate/core";
+import { type Blocking, isRejection } from "@quorate/executor";
+import { OCF_EXIT } from "@quorate/ocf";
+import type { CopySource } from "./copy-state.ts";
+import { doubtfulCopy } from "./doubtful-copies.ts";
+import { holderDefinition } from "./holder-definitions.ts";
+import type { DoubtfulCopy, Place } from "./ledger-notes.ts";
+import type { Replica } from "./replica.ts";
+import { lastCallOf } from "./resource-activity.ts";
+import { configuredId } from "./resource-index.ts";
+import { historyOf, nodeState, resourceHistory } from "./status-section.ts";
+
+const HARMLESS_STOPS: readonly number[] = [OCF_EXIT.ok, OCF_EXIT.neverRun, OCF_EXIT.stopBlocked];
+
+/** An older DC would neither repeat a deferred stop, nor read a list of conditions. */
+export function stopConditions(source: CopySource, place: Place): readonly Blocking[] {
+  const doubt = doubtfulCopy(source, place);
+  const rejectedOrRechecked = doubt?.blocks == null ? [] : [doubt.blocks];
+  if (source.featureLevel < FAILED_STOP_LEVEL) return rejectedOrRechecked;
+  const start = doubt?.followsStart ?? lastStart(source, place);
+  // The notes may lack what has run before an upgrade, so the copy's own history must agree
+  const isUnseen = (doubt ?? start) !== undefined && holderDefinition(source, place) === undefined;
+  if (!isUnseen) return rejectedOrRechecked;
+  const found: Partial<Record<Blocking, boolean>> = {
+    "never-ran": !hasRun(source, place.resource),
+    "rejected-start": start === "rejected",
+    "failed-probe": doubt !== undefined && isOnlyProbed(doubt),
+    "fenced-before": source.notes.fencedStops.has(configuredId(place.resource)),
+  };
+  const names = Object.keys(found) as Blocking[];
+  return [...rejectedOrRechecked, ...names.filter((name) => found[name])];
+}
+
+/**
+ * True if the only evidence of the holder is a failed probe of a resource that has never run. That
+ * probe says no more than that the definition is wrong, so a corrected one may overrule it.
+ */
+export function isMereTypo(source: CopySource, place: Place): boolean {
+  const doubt = doubtfulCopy(source, place);
+  if (doubt === undefined || source.featureLevel < FAILED_STOP_LEVEL) return false;
+  return isOnlyProbed(doubt) && doubt.blocks !== "always" && !hasRun(source, place.resource);
+}
+
+/** Call when the fencing of a node begins. The note ends when the resource runs again. */
+export function noteFencedStops({ cib, notes }: Replica, node: NodeName): void {
+  const state = nodeState(cib, node);
+  for (const history of state === null ? [] : historyOf(state)) {
+    const { operation, "rc-code": rc } = lastCallOf(history)?.attributes ?? {};
+    if (operation === "stop" && !HARMLESS_STOPS.includes(Number(rc)))
+      notes.fencedStops.add(configuredId(history.attributes["id"]!));
+  }
+}
+
+function hasRun({ notes }: CopySource, resource: ResourceId): boolean {
+  const id = configuredId(resource);
+  return notes.proven.has(id) || notes.lastRoles.has(id);
+}
+
+function isOnlyProbed({ isUnexpected, followsStart }: DoubtfulCopy): boolean {
+  return isUnexpected && followsStart === undefined;
+}
+
+/** Says how the last call has failed, if it was a start. */
+function lastStart({ cib }: CopySource, { resource, node }: Place): DoubtfulCopy["followsStart"] {
+  const history = resourceHistory(cib, node, resource);
+  const { operation, "rc-code": rc } = (history && lastCallOf(history))?.attributes ?? {};
+  if (operation !== "start" || Number(rc) === OCF_EXIT.ok) return undefined;
+  return isRejection(Number(rc)) ? "rejected" : "failed";
+}
