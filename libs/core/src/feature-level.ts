@@ -95,3 +95,5 @@ export const STATUS_ONLY_LEVEL = 10;
 export const MACHINE_IDENTITY_LEVEL = 10;
 /** From this level on, the log has the readings of each node's plugs (ADR 0045). */
 export const PLUG_READINGS_LEVEL = 10;
+/** From this level on, a healthy probe after a maintenance ends the failures of that period. */
+export const ENDED_FAILURES_LEVEL = 10;

@@ -16,7 +16,7 @@ import {
 } from "./held-definitions.ts";
 import { isProbe } from "./history.ts";
 import { onFailOf } from "./lasting-failure.ts";
-import { AS_RUNNING_META, RECHECK_META, hasHolder, isRecheck } from "./marks.ts";
+import { AS_RUNNING_META, CRASHED_META, RECHECK_META, hasHolder, isRecheck } from "./marks.ts";
 import type { Definition, Held, Operation } from "./types.ts";
 
 export interface Conclusion {
@@ -95,8 +95,11 @@ function* probe(operation: Operation, before: Held): AgentCalls {
     .filter(isRelevant)
     .find(({ outcome }) => !isStopped(outcome) && !cannotCall(outcome));
   if (failure !== undefined) return { outcome: failure.outcome, held };
+  // The monitor has answered for the definition under which the copy last ran
+  const unanswered =
+    CRASHED_META in operation.meta ? held.filter((one) => one !== before[0]) : held;
   const unknown = answers.find(
-    ({ call }) => call !== operation && hasHolder(operation) && mayRun(held, call),
+    ({ call }) => call !== operation && hasHolder(operation) && mayRun(unanswered, call),
   );
   const own = answers.find(({ call }) => call === operation)!.outcome;
   if (!isStopped(own)) return { outcome: own, held };

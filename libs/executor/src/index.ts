@@ -43,6 +43,7 @@ export {
   MIGRATABLE_META,
   type Interim,
   CONFIRMS_META,
+  CRASHED_META,
   HOLDER_META,
   RECHECK_META,
   hasHolder,

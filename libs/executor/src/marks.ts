@@ -11,6 +11,8 @@ export const HOLDER_META = "quorate_holder";
 export const RECHECK_META = "quorate_recheck";
 /** On such a probe: if it finds the copy running, the plan stays valid. */
 export const CONFIRMS_META = "quorate_confirms";
+/** On the probe of a holder: a monitor under the copy's own definition has found it not running. */
+export const CRASHED_META = "quorate_crashed";
 /** On a stop: its failure fences no node. The value is a `Blocking`. */
 export const BLOCKS_META = "quorate_blocks";
 /**
@@ -29,6 +31,7 @@ const MARKS: ReadonlySet<string> = new Set([
   HOLDER_META,
   RECHECK_META,
   CONFIRMS_META,
+  CRASHED_META,
   BLOCKS_META,
   AS_RUNNING_META,
   INTERIM_META,

@@ -145,8 +145,8 @@ export const OF_DC = {
     legacy: "none",
   },
   "action-held/deleted": {
-    about: "a deleted resource cannot stop, which delays every later one; critical if that is down",
-    summary: "{cause}. No resource created since the deletion starts until {id} has stopped",
+    about: "a deleted resource cannot stop, which delays later ones; critical if one is down",
+    summary: "{cause}. {resource} may be its new name, and waits until {id} has stopped",
     remedy:
       "Stop {id} on {peer} by hand, then run `quorate resource confirm-stopped {id} --node {peer}`",
     command: "quorate why {resource}",

@@ -17,7 +17,8 @@ export function successorWarnings(before: Cib, after: XmlElement, facts: Facts):
   const { resources, nodes } = facts.state();
   const active = resources.filter(({ runningOn }) => runningOn.length > 0);
   const isLeftRunning = ({ managed, blocked, runningOn }: InstanceState): boolean =>
-    (!managed && !blocked) ||
+    !managed ||
+    blocked ||
     nodes
       .filter(({ name }) => runningOn.includes(name))
       .some(({ maintenance, online, unclean }) => maintenance || (!online && unclean !== true));

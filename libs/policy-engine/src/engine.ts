@@ -317,6 +317,7 @@ export class Engine {
         return dc.onExecutorReport(input.report, time);
       case "fenceReply":
         this.plugs.onReply(input.reply);
+        this.#parts.staleOff.onReply(input.reply);
         this.fenceDrills.onFenceReply(input.reply);
         twoNode.peerFailover.onFenceReply(input.reply, time);
         return dc.onFenceReply(input.reply, time);

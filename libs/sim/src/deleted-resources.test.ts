@@ -339,7 +339,7 @@ describe("a successor", () => {
     const site = afterFailedStop("block");
     site.run(45_000);
     expect(site.dc.engine.replica.outbox.map(({ message }) => message).join()).toContain(
-      "No resource created since the deletion starts until disk has stopped",
+      "may be its new name, and waits until disk has stopped",
     );
     const confirmation = { deletesHistory: true, confirmsStop: true };
     site.send({ kind: "cleanup", resource: "disk", node: "n1", ...confirmation });

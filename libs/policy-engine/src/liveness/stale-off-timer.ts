@@ -5,26 +5,30 @@
  * Source: docs/adr/0045-slow-devices.md, rule 2.
  */
 import { type MonotonicMs, type NodeName, PLUG_READINGS_LEVEL } from "@quorate/core";
-import type { FenceDevice, FenceRequest } from "@quorate/fencing-gateway";
+import type { FenceDevice, FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
 import { devicesAwaitingOn } from "../fence-state/disproved-levels.ts";
 import { lagMsOf } from "../fence-state/power-ons.ts";
 import { powerPlugs } from "../fence-state/power-plugs.ts";
+import { ConfirmedOffs } from "./confirmed-offs.ts";
 
 export class StaleOffTimer {
   readonly #replica: Replica;
   /** For each node: what may last have switched it on, and when this process learnt of that. */
   readonly #starts = new Map<NodeName, { readonly cause: string; readonly atMs: MonotonicMs }>();
+  readonly #offs: ConfirmedOffs;
   #applied = -1;
 
   constructor(replica: Replica) {
     this.#replica = replica;
+    this.#offs = new ConfirmedOffs(replica);
   }
 
   tick(nowMs: MonotonicMs): void {
     const { applied, nodes, fences, drills } = this.#replica;
     if (applied === this.#applied) return;
     this.#applied = applied;
+    this.#offs.prune();
     for (const [node, { bootId }] of nodes) {
       // A fencing that the boot has overtaken restores the power when it ends, and so does a drill
       const fence = fences.findLast((one) => one.target === node && one.bootId !== bootId);
@@ -42,15 +46,22 @@ export class StaleOffTimer {
     return Math.max(0, Math.ceil(lagMsOf(this.#replica, device) - elapsedMs));
   }
 
-  /** Returns the request with `staleOffMs` for the devices that need it. */
+  onReply(reply: FenceReply): void {
+    this.#offs.onReply(reply);
+  }
+
+  /** Call for every request. Returns it with `staleOffMs` for the devices that need it. */
   addTo(request: FenceRequest, nowMs: MonotonicMs): FenceRequest {
     const { target, devices, timeoutMs } = request;
     if (target === null) return request;
+    this.tick(nowMs);
+    this.#offs.onRequest(request);
     const replica = this.#replica;
     const bootId = replica.nodes.get(target)?.bootId ?? null;
     const needsProof = bootId !== null && replica.featureLevel >= PLUG_READINGS_LEVEL;
     const awaitingOn = devicesAwaitingOn(replica, target);
     const staleMs = (device: FenceDevice): number => {
+      if (this.#offs.has(target, device)) return 0;
       const plugs = powerPlugs(replica, target, [device]);
       // An unused outlet shows "off" however long we wait
       const mayBeUnused = needsProof && plugs.some(({ reading }) => reading?.hasShownOn !== true);

@@ -50,7 +50,8 @@ export class LedgerAbsence {
 
   /**
    * True if the lost node holds no copy of the resource, and no probe is missing: the resource ran
-   * elsewhere at the loss, or is confined to other nodes.
+   * elsewhere at the loss, or is confined to other nodes. An unmanaged resource may have been moved
+   * to the node by hand, together with those that are tied to it.
    */
   isAbsent(resource: ResourceId, node: NodeName): boolean {
     return this.#testsOf(node).isAbsent(resource);
@@ -69,7 +70,9 @@ export class LedgerAbsence {
     const local = this.#holders.filter((one) => one.node === node);
     const held = new Set(local.map(({ resource }) => configuredId(resource)));
     const { absent } = replica.nodes.get(node) ?? {};
-    const ranElsewhere = new Set(absent?.filter((id) => !held.has(id)));
+    const unwatched = replica.notes.rechecks.departures.get(node)?.keys() ?? [];
+    const mayHaveMoved = affectedBy([...unwatched], replica);
+    const ranElsewhere = new Set(absent?.filter((id) => !held.has(id) && !mayHaveMoved(id)));
     const confined = confinedAwayFrom(replica, node, held);
     const isConfined: ResourceTest = (id) => confined.has(topOf(replica, id)) && !isAffected(id);
     const isAbsent: ResourceTest = (id) =>

@@ -8,7 +8,9 @@ import {
   type OrderLink,
   type PendingDeletion,
   type Replica,
+  lastOperationOf,
   outlookOf,
+  resourceHistory,
 } from "@quorate/replica";
 import { likenessOf, sharesName } from "./successor-likeness.ts";
 
@@ -20,37 +22,70 @@ export function isStopping(replica: DeletionState, primitive: DeletedPrimitive):
   );
 }
 
-/** Returns the holders that delay all successors of the deletion. */
-export function awaitedHolders(
-  replica: DeletionState,
-  { primitives }: PendingDeletion,
-): readonly Holder[] {
-  return primitives.flatMap((primitive) =>
-    holdersOf(replica, primitive).filter((one) =>
-      ["stopping", "stuck"].includes(outlookOf(replica, primitive, one)),
-    ),
+/** Returns the holders that the cluster has to stop before a successor is probed. */
+function awaitedHolders(replica: DeletionState, primitive: DeletedPrimitive): readonly Holder[] {
+  return holdersOf(replica, primitive).filter((one) =>
+    ["stopping", "stuck"].includes(outlookOf(replica, primitive, one)),
   );
 }
 
-export function isAwaited(replica: DeletionState, deletion: PendingDeletion): boolean {
-  return awaitedHolders(replica, deletion).length > 0;
+export function isAwaited(replica: DeletionState, { primitives }: PendingDeletion): boolean {
+  return primitives.some((primitive) => awaitedHolders(replica, primitive).length > 0);
 }
 
 /**
  * Maps each primitive that may be neither probed nor started to the holders of the first deletion
- * that it waits for. A successor that has been active must stay recoverable.
+ * that it waits for. A successor that has been active must stay recoverable. A blocked stop may last
+ * for days, so only similar successors wait for it.
  */
 export function waitingSuccessors(
   replica: DeletionState,
 ): ReadonlyMap<ResourceId, readonly Holder[]> {
   const waiting = new Map<ResourceId, readonly Holder[]>();
-  for (const deletion of replica.deletions) {
+  const { cib, deletions } = replica;
+  const blocked = blockedPrimitives(replica);
+  for (const deletion of deletions) {
     const served = new Set(deletion.served?.map(({ id }) => id));
-    const awaited = awaitedHolders(replica, deletion);
-    for (const id of awaited.length === 0 ? [] : deletion.successors)
-      if (!served.has(id) && !waiting.has(id)) waiting.set(id, awaited);
+    const awaited = deletion.primitives.map((primitive) => ({
+      primitive,
+      holders: awaitedHolders(replica, primitive),
+    }));
+    for (const id of deletion.successors.filter((one) => !served.has(one) && !waiting.has(one))) {
+      const own = awaited.flatMap(({ primitive, holders }) =>
+        !blocked.has(primitive.id) || sharesName(cib, id, primitive) ? holders : [],
+      );
+      if (own.length > 0) waiting.set(id, own);
+    }
   }
   return waiting;
+}
+
+/** Returns the primitives whose stop has failed on a member, and those that they need. */
+function blockedPrimitives({
+  cib,
+  nodes,
+  ledger,
+  deletions,
+}: DeletionState): ReadonlySet<ResourceId> {
+  const needs = deletions
+    .flatMap(({ links }) => links)
+    .filter(({ kind }) => kind === "group" || kind === "mandatory");
+  const hasFailedStop = ({ resource, node, grant }: Holder): boolean => {
+    const history = resourceHistory(cib, node, resource);
+    if (history === null || grant !== undefined) return false;
+    const isMember = nodes.get(node)?.condition === "member";
+    return isMember && lastOperationOf(history)?.attributes["operation"] === "stop";
+  };
+  const candidates = [
+    ...deletions.flatMap(({ primitives }) => primitives.map(({ id }) => id)),
+    ...needs.flatMap(({ users }) => users.ids),
+  ];
+  const blocked = new Set(candidates.filter((id) => ledger.holders.get(id)?.some(hasFailedStop)));
+  // The loop also visits the providers that it adds
+  for (const id of blocked)
+    for (const { providers } of needs.filter(({ users }) => users.ids.includes(id)))
+      for (const provider of providers.ids) blocked.add(provider);
+  return blocked;
 }
 
 /**

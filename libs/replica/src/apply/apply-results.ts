@@ -44,6 +44,7 @@ import {
   withTransientAttributes,
 } from "../state/status-section.ts";
 import { recordStoppedBoot } from "../state/stopped-boot.ts";
+import { endUnwatchedFailures } from "../state/unwatched-failures.ts";
 import { isCounted } from "./unreported-failures.ts";
 
 export function applyResults(
@@ -112,6 +113,7 @@ function applyResult(
   noteResult(replica, result, { node, atMs, failed });
   if (failed) return [countFailure(replica, node, result, atMs)];
   forgetClearedFailure(replica, node, resource);
+  endUnwatchedFailures(replica, node, [result]);
   const events: EventDraft[] = [];
   const past: Readonly<
     Record<string, "started" | "stopped" | "promoted" | "demoted" | "migrated">

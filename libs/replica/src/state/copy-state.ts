@@ -131,8 +131,8 @@ export function isUnconfirmed({ state }: Copy): boolean {
 }
 
 function outdatedPlaces(source: CopySource): readonly Place[] {
-  const { primitives, nodes } = source.notes.rechecks;
-  if (primitives.size + nodes.size === 0) return [];
+  const { primitives, nodes, departures } = source.notes.rechecks;
+  if (primitives.size + nodes.size + departures.size === 0) return [];
   return (child(source.cib.root, "status")?.children ?? []).flatMap((state) => {
     const node = state.attributes["uname"] ?? "";
     return historyOf(state)

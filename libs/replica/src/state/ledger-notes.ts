@@ -18,6 +18,8 @@ export interface Rechecks {
   readonly primitives: Map<ResourceId, number>;
   /** All primitives are probed on these nodes. */
   readonly nodes: Map<NodeName, number>;
+  /** These primitives are probed on one node, which is leaving or lost. See departure-rechecks.ts. */
+  readonly departures: Map<NodeName, ReadonlyMap<ResourceId, number>>;
 }
 
 /** A copy whose last probe has failed, or whose definition the agent has rejected. */
@@ -111,6 +113,7 @@ export interface StoredNotes {
   readonly formerOrders: readonly FormerOrder[];
   readonly recheckedPrimitives: Entries<number>;
   readonly recheckedNodes: Entries<number>;
+  readonly recheckedDepartures: Entries<Entries<number>>;
   readonly doubtful: Entries<DoubtfulCopy>;
   readonly inconclusive: Entries<Place>;
   readonly definitions: Entries<HolderDefinition>;
@@ -130,6 +133,7 @@ export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
     rechecks: {
       primitives: new Map(stored.recheckedPrimitives),
       nodes: new Map(stored.recheckedNodes),
+      departures: new Map(stored.recheckedDepartures?.map(([node, ids]) => [node, new Map(ids)])),
     },
     doubtful: new Map(stored.doubtful),
     inconclusive: new Map(stored.inconclusive),
@@ -164,6 +168,7 @@ export function storedNotes({
     formerOrders,
     recheckedPrimitives: [...rechecks.primitives],
     recheckedNodes: [...rechecks.nodes],
+    recheckedDepartures: [...rechecks.departures].map(([node, ids]) => [node, [...ids]]),
     doubtful: [...doubtful],
     inconclusive: [...inconclusive],
     definitions: [...definitions],

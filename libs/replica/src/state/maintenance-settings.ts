@@ -17,12 +17,15 @@ import type { NodeName, ResourceId } from "@quorate/core";
 /** Each value is a text that changes whenever the maintenance may have ended. */
 export interface MaintenanceSettings {
   readonly primitives: ReadonlyMap<ResourceId, string>;
+  /** The `primitives`, without the disks that are merely disabled. */
+  readonly unmanaged: readonly ResourceId[];
   readonly nodes: ReadonlyMap<NodeName, string>;
   /** True if a rule decides about a setting, so that maintenance can end without a change. */
   readonly hasRules: boolean;
 }
 
 interface Setting {
+  readonly name: string;
   readonly text: string;
   /** True if it takes the resource out of the cluster's control. */
   readonly releases: boolean;
@@ -74,7 +77,10 @@ export const maintenanceSettings: (configuration: XmlElement) => MaintenanceSett
     const hasRules = [...primitives.values(), ...nodes.values()].some(
       (all) => all.some(({ releases }) => releases) && all.some(({ hasRule }) => hasRule),
     );
-    return { primitives: released(primitives), nodes: released(nodes), hasRules };
+    const unmanaged = [...primitives]
+      .filter(([, all]) => all.some(({ name, releases }) => releases && name in RELEASES))
+      .map(([id]) => id);
+    return { primitives: released(primitives), unmanaged, nodes: released(nodes), hasRules };
   },
 );
 
@@ -84,7 +90,7 @@ function settingsIn(sets: readonly XmlElement[], tests: typeof RELEASES): readon
     return set.children.flatMap(({ attributes: { name = "", value = "" } }) => {
       if (!Object.hasOwn(tests, name)) return [];
       const text = `${name}=${value} ${set.attributes["score"] ?? ""} ${hasRule}`;
-      return { text, releases: tests[name]!(value), hasRule };
+      return { name, text, releases: tests[name]!(value), hasRule };
     });
   });
 }

@@ -34,7 +34,12 @@ export function lastUnwatchedTransition(
   node: NodeName,
   id: ResourceId,
 ): number {
-  return Math.max(rechecks.primitives.get(configuredId(id)) ?? -1, rechecks.nodes.get(node) ?? -1);
+  const primitive = configuredId(id);
+  return Math.max(
+    rechecks.primitives.get(primitive) ?? -1,
+    rechecks.nodes.get(node) ?? -1,
+    rechecks.departures.get(node)?.get(primitive) ?? -1,
+  );
 }
 
 /** Outdates the resource's histories up to this transition, on all nodes. */
@@ -75,7 +80,7 @@ export function updateRechecks(replica: Replica, command: Command, before: Cib):
 /**
  * Returns a text that changes whenever the node's maintenance may have ended, or "" without one.
  */
-function nodeMaintenance(configured: string | undefined, state: XmlElement | null): string {
+export function nodeMaintenance(configured: string | undefined, state: XmlElement | null): string {
   const value = state === null ? undefined : transientAttributes(state).get("maintenance");
   if (configured === undefined && !isTrue(value ?? null)) return "";
   return `${configured} ${value}`;

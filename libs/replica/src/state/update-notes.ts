@@ -4,6 +4,7 @@ import type { NodeName, WallMs } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { Command } from "./command.ts";
 import { noteCrash, pruneCrashes } from "./crashed-copies.ts";
+import { updateDepartures } from "./departure-rechecks.ts";
 import { noteDoubt, noteProbe, pruneDoubts, pruneInconclusive } from "./doubtful-copies.ts";
 import { pruneEarlierDevices } from "./earlier-devices.ts";
 import { noteMigration, pruneFailedMigrations } from "./failed-migrations.ts";
@@ -31,6 +32,7 @@ const PRUNING: ReadonlySet<Command["kind"]> = new Set([
 export function updateNotes(replica: Replica, command: Command, before: Cib): void {
   replica.notes.formerOrders = formerOrdersAfter(replica, command, before);
   updateRechecks(replica, command, before);
+  updateDepartures(replica, command, before);
   pruneEarlierDevices(replica, before);
   noteDissolvedClones(replica, before);
   if (command.kind === "results") {

@@ -17,7 +17,7 @@ import { insertionSort } from "../model/insertion-sort.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { compareBytes, isAvailable, isRemote } from "../model/node.ts";
 import type { BundleSettings, Colocation, Node, Resource } from "../model/working-types.ts";
-import { displayId, leavesOf } from "../model/resource.ts";
+import { displayId, leavesOf, topOf } from "../model/resource.ts";
 import type { ScoreTable } from "../model/score-table.ts";
 import { INFINITY } from "../model/score.ts";
 import type { Role, ScoreTerm } from "../types.ts";
@@ -101,12 +101,25 @@ function applyGroupPrimary(
 ): void {
   if (group.provisional) return;
   if (group.group?.colocated === true) {
-    const member = colocation.score >= INFINITY ? group.children.at(-1) : group.children[0];
+    const usual = colocation.score >= INFINITY ? group.children.at(-1) : group.children[0];
+    const member = amendedPart(cluster, dependent, group) ?? usual;
     if (member !== undefined) applyPrimary(cluster, dependent, member, colocation);
     return;
   }
   if (colocation.score >= INFINITY) return;
   for (const member of group.children) applyPrimary(cluster, dependent, member, colocation);
+}
+
+/** Returns the member on the node that a `beside-part` amendment of the dependent names. */
+function amendedPart(cluster: Cluster, dependent: Resource, group: Resource): Resource | undefined {
+  return group.children.find(
+    ({ managed, assigned }) =>
+      !managed &&
+      assigned !== null &&
+      leavesOf(topOf(dependent)).some(
+        (leaf) => cluster.amended.of(assigned.name, displayId(leaf)).isBesidePart === true,
+      ),
+  );
 }
 
 function applyLeafPrimary(

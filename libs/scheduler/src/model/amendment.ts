@@ -9,14 +9,15 @@ export interface Amendment {
    * After a `stop` or `demote`, the copy regains its role if it can. With `pin` it stays as it is.
    * With `ban` it may not run on the node, and with `ban-promotion` no instance of its clone is
    * promoted there. `prefer` outweighs stickiness and the usual scores, but not INFINITY.
+   * With `beside-part`, a colocation with an unmanaged group follows the member on that node.
    *
    * `assumeStopped` and `assumeActive` overrule the copy's history, including its parameters.
    * A copy that is assumed to be stopped can still get a `stop`, which affects no other resource.
-   * A `recheck` is a `probe` that also precedes a restart for new parameters. `fence` has the
-   * copy's node fenced.
+   * A `recheck` is a `probe` that also precedes a restart for new parameters, and the fencing for a
+   * failed monitor. `fence` has the copy's node fenced.
    */
   readonly kind:
-    | ("stop" | "demote" | "pin" | "ban" | "ban-promotion" | "prefer")
+    | ("stop" | "demote" | "pin" | "ban" | "ban-promotion" | "prefer" | "beside-part")
     | ("assumeStopped" | "assumeActive" | "probe" | "recheck" | "fence");
   /** The id that the copy's actions have. A ban or preference may name any configured resource. */
   readonly resource: ResourceId;

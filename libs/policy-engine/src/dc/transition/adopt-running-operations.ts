@@ -19,8 +19,13 @@ import {
 } from "@quorate/executor";
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import type { OpenOperation } from "./in-flight-operations.ts";
-import { type Replica, lastUnwatchedTransition } from "@quorate/replica";
-import { holdBack } from "../../planning/graph/hold-back.ts";
+import {
+  type Replica,
+  configuredId,
+  lastUnwatchedTransition,
+  resourceIndex,
+} from "@quorate/replica";
+import { type Hold, holdBack } from "../../planning/graph/hold-back.ts";
 import { actionsAround } from "../../planning/graph/migration-neighbours.ts";
 import { postponedResources } from "../../planning/held-summary.ts";
 import { topOf } from "../../resource-state/related-resources.ts";
@@ -55,6 +60,7 @@ export function reconcile(
     { reason: "an operation still runs", resources: resourcesOf(false) },
     { reason: "a migration still runs", actions: actionsAround(graph, resourcesOf(true), replica) },
     holdWhileBusy(graph, busy),
+    holdForDeletedProbes(graph, changing, replica),
   ];
   const { graph: rest, held: tied } = holdBack(graph, holds, {
     resources: replica,
@@ -69,6 +75,27 @@ export function reconcile(
 /** True if the resource's state is not known until the operation has ended. */
 export function decidesState(operation: Operation): boolean {
   return changesState(operation.task) || isProbe(operation);
+}
+
+/**
+ * The probe of a deleted resource would find a copy that starts under its new name meanwhile. The
+ * old name would then be stopped, and that copy would end unnoticed.
+ */
+function holdForDeletedProbes(
+  { actions }: Graph,
+  open: readonly OpenOperation[],
+  replica: Replica,
+): Hold {
+  const configured = resourceIndex(replica).topOf;
+  const probes = open.filter(
+    ({ operation }) => isProbe(operation) && !configured.has(configuredId(operation.resource)),
+  );
+  const mayBeFound = (start: Action): boolean =>
+    probes.some(({ node, operation }) => node === start.node && sameAgent(start, operation));
+  return {
+    reason: "the probe of a deleted resource still runs",
+    actions: actions.filter((action) => action.task === "start" && mayBeFound(action)),
+  };
 }
 
 function adopt(

@@ -14,20 +14,20 @@ interface Unmanaged {
 }
 
 export class MaintenanceRules {
-  readonly #rechecks: Rechecks = { primitives: new Map(), nodes: new Map() };
+  readonly #rechecks: Omit<Rechecks, "departures"> = { primitives: new Map(), nodes: new Map() };
   /** Null before the term's first decision. */
   #unmanaged: Unmanaged | null = null;
 
   /** Call before every scheduler run. Adds the ends that rules caused to the ledger's note. */
   rechecks(replica: Replica, wallMs: WallMs): Rechecks {
     this.#update(replica, wallMs);
-    const merged = (kind: keyof Rechecks): Map<string, number> => {
+    const merged = (kind: keyof Unmanaged): Map<string, number> => {
       const all = new Map(replica.notes.rechecks[kind]);
       for (const [name, last] of this.#rechecks[kind])
         all.set(name, Math.max(last, all.get(name) ?? 0));
       return all;
     };
-    return { primitives: merged("primitives"), nodes: merged("nodes") };
+    return { ...replica.notes.rechecks, primitives: merged("primitives"), nodes: merged("nodes") };
   }
 
   #update(replica: Replica, wallMs: WallMs): void {

@@ -8,6 +8,7 @@ import {
   pinsOfSurvivors,
 } from "./begun-migrations.ts";
 import { completeClones } from "./clone-completion.ts";
+import { markCrashedProbes } from "./crashed-probes.ts";
 import { holdDepartures } from "./departures.ts";
 import {
   avoidFailedTargets,
@@ -79,6 +80,7 @@ export const PLACEMENT_RULES: readonly PlacementRule[] = [
 export const GRAPH_RULES: readonly GraphRule[] = [
   completeClones,
   markRechecks,
+  markCrashedProbes,
   markPinnedMonitors,
   markStopsBesideUsers,
   orderNestedGuests,

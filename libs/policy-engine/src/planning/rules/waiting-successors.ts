@@ -2,7 +2,8 @@
  * A resource that was created with or after a deletion may be the deleted one under a new name. Its
  * probe would find the old copy, and the old name's stop would then end that copy unnoticed. So it
  * is neither probed nor started until that stop. While maintenance delays the stop, only the starts
- * of similar resources wait. Source: docs/internals/deleted-resources.md.
+ * of similar resources wait. For a blocked stop too, only similar ones wait.
+ * Source: docs/internals/deleted-resources.md.
  */
 import type { ResourceId } from "@quorate/core";
 import { isProbe } from "@quorate/executor";

@@ -10,6 +10,7 @@ import type { NodeRecord, RecordedHistory } from "./recorded-history.ts";
 interface Amended {
   assumed?: "assumeStopped" | "assumeActive";
   probe?: "probe" | "recheck";
+  isBesidePart?: true;
 }
 
 /** An assumed entry has no parameters and no time. */
@@ -21,6 +22,7 @@ export class AmendedHistories {
   constructor(amendments: readonly Amendment[]) {
     for (const { kind, resource, node } of amendments) {
       if (kind === "probe" || kind === "recheck") this.#at(node, resource).probe = kind;
+      else if (kind === "beside-part") this.#at(node, resource).isBesidePart = true;
       else if (kind === "assumeStopped" || kind === "assumeActive")
         this.#at(node, resource).assumed = kind;
     }

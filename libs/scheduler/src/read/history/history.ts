@@ -180,6 +180,7 @@ function readResourceHistory(
     onFail: "ignore",
     lastFailure: null,
     failedHere: null,
+    awaitsRecheck: awaitsRecheck(cluster, node, element),
   };
   const before = resource.role;
   for (const entry of entries) applyOperation(replay, entry);
@@ -189,6 +190,11 @@ function readResourceHistory(
     rank(before) > rank(replay.role) ? before : replay.role === "Unknown" ? before : replay.role;
   restoreSource(resource, node);
   return resource;
+}
+
+function awaitsRecheck({ amended, options }: Cluster, node: Node, history: XmlElement): boolean {
+  const { probe } = amended.of(node.name, history.attributes["id"]!);
+  return probe === "recheck" && options.startupProbes && node.online && node.probesAllowed;
 }
 
 /**

@@ -227,10 +227,12 @@ function hasFailedSince({ lastFailure }: Replay, pending: HistoryEntry): boolean
  * Likewise, an instance whose demote never ran is still promoted and is blocked, and a start that
  * never ran has left nothing to fence. A reload is followed by a restart, which may still succeed.
  */
-function reactionTo({ cluster, resource }: Replay, entry: HistoryEntry): OnFail {
+function reactionTo({ cluster, resource, awaitsRecheck }: Replay, entry: HistoryEntry): OnFail {
   const { task, intervalMs, rc, element } = entry;
   const onFail = onFailOf(cluster, resource, task, intervalMs);
   if (onFail === "fence" && RELOAD_ATTRIBUTE in element.attributes) return "restart";
+  // The probe may end this failure. A recovery waits for it, but a fencing would not
+  if (onFail === "fence" && intervalMs > 0 && awaitsRecheck) return "restart";
   if (task === "stop" && rc === RC.stopBlocked) return onFail === "ignore" ? onFail : "block";
   if (task === "monitor" && intervalMs === 0 && rc === RC.possiblyRunning) return "restart";
   if (rc !== RC.neverRun) return onFail;

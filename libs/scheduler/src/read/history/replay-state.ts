@@ -10,6 +10,8 @@ export interface Replay {
   readonly resource: Resource;
   readonly node: Node;
   readonly entries: readonly HistoryEntry[];
+  /** True if a `recheck` amendment demands a probe, and the node can be probed. */
+  readonly awaitsRecheck: boolean;
   role: Role;
   onFail: OnFail;
   lastFailure: HistoryEntry | null;
