@@ -17,7 +17,14 @@ import {
 } from "./held-definitions.ts";
 import { isProbe } from "./history.ts";
 import { onFailOf } from "./lasting-failure.ts";
-import { AS_RUNNING_META, CRASHED_META, HOLDER_META, RECHECK_META, hasHolder, isRecheck } from "./marks.ts";
+import {
+  AS_RUNNING_META,
+  CRASHED_META,
+  HOLDER_META,
+  RECHECK_META,
+  hasHolder,
+  isRecheck,
+} from "./marks.ts";
 import type { Definition, Held, Operation } from "./types.ts";
 
 export interface Conclusion {
