@@ -18,7 +18,6 @@
 import { readFileSync } from "node:fs";
 import {
   CARELESS_EPISODES,
-  type CarelessEpisode,
   DEVICE_FAULTS,
   DIRECTED_MUTATIONS,
   type DeviceFault,
@@ -122,7 +121,7 @@ const lastingFault = oneOf("--lasting-fault", values["lasting-fault"], [
   "random",
 ] as const);
 const planned = oneOf("--planned", values.planned, ["drill", "cluster-stop"] as const);
-const episodes = Object.keys(CARELESS_EPISODES) as CarelessEpisode[];
+const episodes = Object.keys(CARELESS_EPISODES);
 const episode = oneOf("--episode", values.episode, episodes);
 const site = chooseSite();
 const startedMs = performance.now();

@@ -72,6 +72,7 @@ export type { DiskStall } from "./problems/disk-stalls.ts";
 export { ownProblems } from "./problems/store-problems-in-attributes.ts";
 export { INITIAL_CIB_BYTES_MAX } from "./requests/client-requests.ts";
 export { MemberChanges } from "./requests/member-changes.ts";
+export { Looks } from "./dc/transition/looks.ts";
 export { nodesOff, planJoin } from "./requests/join-plan.ts";
 export type { JoinRequest } from "./requests/join-plan.ts";
 export {

@@ -137,23 +137,25 @@ describe("a clone", () => {
   });
 });
 
-test.each<{ name: string; options?: Partial<ScriptedSiteOptions>; act?(site: ScriptedSite): void }>(
-  [
-    { name: "unmanaged", act: (site) => site.meta("db", { "is-managed": false }) },
-    { name: "in maintenance-mode", options: { properties: { "maintenance-mode": true } } },
-    { name: "on a node in maintenance", act: (site) => setNode(site, "n2", { maintenance: true }) },
-    { name: "held in maintenance", act: (site) => site.attribute("n1", "maintenance", "true") },
-    { name: "without probes", options: { properties: { "enable-startup-probes": false } } },
-    {
-      name: "without discovery",
-      options: {
-        constraints: ON_N1 + prefer("db", "n2", "-INFINITY", 'resource-discovery="never"'),
-      },
+test.each<{
+  name: string;
+  options?: Partial<ScriptedSiteOptions>;
+  act?: (site: ScriptedSite) => void;
+}>([
+  { name: "unmanaged", act: (site) => site.meta("db", { "is-managed": false }) },
+  { name: "in maintenance-mode", options: { properties: { "maintenance-mode": true } } },
+  { name: "on a node in maintenance", act: (site) => setNode(site, "n2", { maintenance: true }) },
+  { name: "held in maintenance", act: (site) => site.attribute("n1", "maintenance", "true") },
+  { name: "without probes", options: { properties: { "enable-startup-probes": false } } },
+  {
+    name: "without discovery",
+    options: {
+      constraints: ON_N1 + prefer("db", "n2", "-INFINITY", 'resource-discovery="never"'),
     },
-    { name: "without quorum", act: (site) => site.split(site.node("n2")) },
-    { name: "at the previous level", options: { world: { foundingLevel: LOWEST_LEVEL } } },
-  ],
-)("nothing is patrolled $name", ({ options, act }) => {
+  },
+  { name: "without quorum", act: (site) => site.split(site.node("n2")) },
+  { name: "at the previous level", options: { world: { foundingLevel: LOWEST_LEVEL } } },
+])("nothing is patrolled $name", ({ options, act }) => {
   const site = settledSite(options);
   act?.(site);
   site.run(FOUND_MS);

@@ -26,7 +26,6 @@ import { WrongOutlets } from "./faults/wrong-outlets.ts";
 import type { Standing } from "./matrix/judge.ts";
 import type { FaultId } from "./matrix/table.ts";
 import { calmWorld, runCalmly } from "./sites/calm-run.ts";
-import type { CarelessEpisode } from "./sites/careless-episodes.ts";
 import { drawCarelessSite, isCarelessSeed } from "./sites/draw-careless-site.ts";
 import { drawLyingSite, withCrowd } from "./sites/draw-lying-site.ts";
 import { drawGuestSite, isGuestSeed } from "./sites/draw-guest-site.ts";
@@ -92,7 +91,7 @@ export interface ScenarioOptions {
     | "lying"
     | null;
   /** The episode of a `careless` site. Default: drawn. */
-  readonly episode?: CarelessEpisode;
+  readonly episode?: string;
   /** The fault profile. If null, the profile is chosen at random from the seed. */
   readonly profile?: Profile | null;
   /** Whether nodes must be unfenced. Default: no. */

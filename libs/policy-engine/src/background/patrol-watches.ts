@@ -21,7 +21,7 @@ export class PatrolWatches {
     const all = Array.from(probes, (probe) => {
       const own = appearancesOf(probe);
       for (const name of Object.values(own).flat())
-        this.#resourcesOf.getOrInsert(name, []).push(probe.resource);
+        this.#resourcesOf.set(name, [...(this.#resourcesOf.get(name) ?? []), probe.resource]);
       return own;
     });
     const wanted = merged(all);

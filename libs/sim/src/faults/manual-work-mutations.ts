@@ -125,7 +125,7 @@ export function spoiledInput(cib: Cib, world: Mutated): Cib {
 }
 
 /** Removes one row from the table of failed stops. */
-function withoutBlocking(name: Blocking): Undo {
+export function withoutBlocking(name: Blocking): Undo {
   const rules = FAILED_STOP_RULES as (typeof FAILED_STOP_RULES)[number][];
   const at = rules.findIndex((rule) => rule.name === name);
   const removed = rules.splice(at, 1);

@@ -6,6 +6,7 @@ import type { FencingOptions } from "../world/fence-devices.ts";
 import type { Undo } from "./patch-methods.ts";
 import type { Profile } from "./profile.ts";
 import { SBD_FAULTS, type SbdMutation } from "./sbd-mutations.ts";
+import { LOOK_FAULTS, type LookMutation } from "./look-mutations.ts";
 import { MANUAL_WORK_FAULTS, type ManualWorkMutation } from "./manual-work-mutations.ts";
 import { SITE_FAULTS, type SiteMutation } from "./site-mutations.ts";
 import { TWO_NODE_FAULTS, type TwoNodeMutation } from "./two-node-mutations.ts";
@@ -30,6 +31,7 @@ export type Mutation =
   | SbdMutation
   | SiteMutation
   | ManualWorkMutation
+  | LookMutation
   | "vote-not-synced"
   | "stale-term-obeyed"
   | "fence-timeout-is-success"
@@ -351,6 +353,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   ...TWO_NODE_FAULTS,
   ...SITE_FAULTS,
   ...MANUAL_WORK_FAULTS,
+  ...LOOK_FAULTS,
 };
 
 export const MUTATIONS: readonly Mutation[] = Object.keys(FAULTS) as Mutation[];

@@ -30,7 +30,7 @@ interface Entry {
   readonly mayHaveFaults?: boolean;
 }
 
-const ENTRIES = {
+export const CARELESS_EPISODES: Readonly<Record<string, Entry>> = {
   disabled: { weight: 3, draw: workWhileDisabled, mayHaveFaults: true },
   moved: { weight: 3, draw: moveWithoutMaintenance, mayHaveFaults: true },
   spare: { weight: 3, draw: startOnSpare },
@@ -47,10 +47,7 @@ const ENTRIES = {
   provider: { weight: 2, draw: needProvider },
   "hung-spare": { weight: 2, draw: hangOnSpare },
   twins: { weight: 1, draw: shareUnit },
-} satisfies Record<string, Entry>;
-
-export type CarelessEpisode = keyof typeof ENTRIES;
-export const CARELESS_EPISODES: Readonly<Record<CarelessEpisode, Entry>> = ENTRIES;
+};
 
 /** Long enough for the reaction to an edit. */
 const SETTLE_MS = 3_000;

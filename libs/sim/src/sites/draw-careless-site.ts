@@ -2,7 +2,7 @@
  * Draws a site whose administrator works by hand at any moment, or whose agents fail where nothing
  * runs. Each site has one entry of `CARELESS_EPISODES`, often among other commands.
  */
-import { CARELESS_EPISODES, type CarelessEpisode } from "./careless-episodes.ts";
+import { CARELESS_EPISODES } from "./careless-episodes.ts";
 import { Dice } from "./dice.ts";
 import { AMONG_FAULTS_MS, drawPlainSite, timeOf, timed } from "./draw-site.ts";
 import { type Site, type SiteResource, slowestMs } from "./site.ts";
@@ -10,7 +10,7 @@ import { QUICK_CHECK_MS } from "./stray-copies.ts";
 
 export interface CarelessWishes {
   readonly nodes?: number | undefined;
-  readonly episode?: CarelessEpisode | undefined;
+  readonly episode?: string | undefined;
 }
 
 const CARELESS_PERCENT = 33;
@@ -26,11 +26,11 @@ export function isCarelessSeed(seed: number): boolean {
 export function drawCarelessSite(seed: number, wishes: CarelessWishes = {}): Site {
   const dice = new Dice(seed ^ 0xca4e_1e55);
   const names = Object.entries(CARELESS_EPISODES).flatMap(([name, { weight }]) =>
-    Array.from({ length: weight }, () => name as CarelessEpisode),
+    Array.from({ length: weight }, () => name),
   );
   const drawn = dice.oneOf(names);
   const episode = wishes.episode ?? drawn;
-  const { draw, mayHaveFaults = false } = CARELESS_EPISODES[episode];
+  const { draw, mayHaveFaults = false } = CARELESS_EPISODES[episode]!;
   const hasFaults = dice.percent(20) && mayHaveFaults && wishes.nodes === undefined;
   const kind = hasFaults ? "faults" : "scripted";
   const nodes = wishes.nodes ?? dice.oneOf(hasFaults ? [3, 3, 5] : [2, 3, 3, 3, 4]);

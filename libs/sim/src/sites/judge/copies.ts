@@ -328,7 +328,7 @@ export function reaches({ place, isRejected }: Call, { places }: Copy): boolean 
 }
 
 /** Notes that the cluster can now ask about the roles that the copy has got by hand. */
-export function reveal(copy: Copy, atMs: number, roles = ROLES): void {
+export function reveal(copy: Copy, atMs: number, roles: typeof ROLES = ROLES): void {
   copy.isInMaintenance = false;
   for (const role of roles) copy.visibleFromMs[role] = Math.min(copy.visibleFromMs[role], atMs);
 }
