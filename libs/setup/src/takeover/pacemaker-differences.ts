@@ -151,8 +151,11 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
   { id: "stop-parameters", text: "the stop after a failed start gets that start's parameters" },
   { id: "held-definition", text: "a resource is probed and demoted as it was started" },
   { id: "probes-after-maintenance", text: "resources are probed when their maintenance ends" },
+  { id: "looks", text: "the other nodes are checked for a copy before each start or promotion" },
+  { id: "old-failures", text: "a healthy probe ends the failures of an unmanaged period" },
   { id: "possible-copy", text: "a failed probe on a spare node does not stop the running copy" },
-  { id: "rejected-definition", text: "a value that the agent rejects blocks, and fences no node" },
+  { id: "rejected-definition", text: "a failed stop of what never ran blocks, and fences no node" },
+  { id: "new-nodes", text: "no change of the CIB adds a node" },
   { id: "stopped-node", text: "the end of maintenance does not get a stopped node fenced" },
   {
     id: "former-order",
