@@ -329,6 +329,7 @@ const SYSTEM = [
   machines("watches", "failures noticed between two monitors", 300, ["systemd/watches/*"]),
   machines("manual-work", "moves and mounts by hand, with a disk and nginx", 360, [
     "systemd/manual-work",
+    "systemd/work-outside-maintenance",
   ]),
   machines("guide", "the npm install guide, word for word", 175, ["systemd/guide"]),
   machines("rpm", "the RPM and its page, with dnf, zypper and firewalld", 240, ["systemd/rpm/*"]),

@@ -919,6 +919,11 @@ const ELSEWHERE: readonly AgentCase[] = [
     says: NAMES_DIRECTORY,
   })),
   {
+    name: "a look reports a mount by hand as a possible copy",
+    parameters: { ...DISK, CRM_meta_quorate_look: "true" },
+    steps: [SHARED, "monitor 7", BY_HAND, "monitor 202", "$ umount hand", "monitor 7"],
+  },
+  {
     name: "a disk is found by its label, with and without udev's link",
     parameters: { ...DISK, device: "LABEL=shared" },
     steps: [UDEV, BY_HAND, "monitor 1", "$ rm -r /dev/disk", ...BLOCKS, ...REMEDY],

@@ -379,6 +379,7 @@ const executorRequest: fc.Arbitrary<ExecutorRequest> = fc.oneof(
   record({ kind: fc.constant("executeLocal"), operation }),
   record({ kind: fc.constant("restartLocal"), operation }),
   record({ kind: fc.constant("repeatResults") }),
+  record({ kind: fc.constant("look"), operations: few(operation) }),
   record({ kind: fc.constant("stopIsolated"), bootId: fc.uuid() }),
   record({ kind: fc.constant("close"), ...session }),
 );
@@ -415,6 +416,12 @@ const executorReply: fc.Arbitrary<ExecutorReply> = fc.oneof(
     loggedDigest: name,
   }),
   record({ kind: fc.constant("accepted"), sequence: nat }),
+  record({
+    kind: fc.constant("looked"),
+    answers: few(
+      record({ transitionKey: name, resource: name, rc: fc.option(fc.nat(255)), execMs: fc.nat() }),
+    ),
+  }),
   record({
     kind: fc.constant("refused"),
     reason: refusal,

@@ -5,6 +5,7 @@
  * as leader.
  */
 import { FEATURE_LEVEL, type NodeName, busSubjects } from "@quorate/core";
+import { OCF_EXIT } from "@quorate/ocf";
 import type { Packet } from "@quorate/policy-engine";
 import type { Message } from "@quorate/raft";
 import type { Bus } from "@quorate/runtime";
@@ -121,6 +122,15 @@ function storeOf(node: NodeName): string {
 /** Returns the reply of an idle executor. */
 function answerOf(node: NodeName, payload: Uint8Array): Uint8Array {
   const request = decodeExecutorRequest(payload);
+  if (request.kind === "look") {
+    const answers = request.operations.map(({ transitionKey, resource }) => ({
+      transitionKey,
+      resource,
+      rc: OCF_EXIT.notRunning,
+      execMs: 0,
+    }));
+    return encodeExecutorReply({ kind: "looked", answers });
+  }
   if (request.kind !== "claim") return encodeExecutorReply({ kind: "accepted", sequence: 0 });
   const { authority } = request;
   const who = { node, bootId: bootIdOf(node), session: sessionOf(node) };
