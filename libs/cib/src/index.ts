@@ -223,7 +223,11 @@ export { RESTORED_PREFIX } from "./secrets/find-secrets.ts";
 export type { DcWork } from "./dc-work.ts";
 export { interleaveWarnings } from "./check/interleave-warnings.ts";
 export { type Colocation, colocationsIn, colocationsOf } from "./constraints/colocations.ts";
-export { primitivesNamed, resourcesNamedBy } from "./constraints/constraint-parts.ts";
+export {
+  constraintsNamed,
+  primitivesNamed,
+  resourcesNamedBy,
+} from "./constraints/constraint-parts.ts";
 export { follows, isSingle, relationsOf, topIdOf } from "./constraints/resource-relations.ts";
 export type { Partition } from "./constraints/resource-relations.ts";
 export { dependenciesOf, orderKind, ordersIn, ordersOf } from "./constraints/orders.ts";

@@ -151,7 +151,10 @@ function* stop(operation: Operation, before: Held): AgentCalls {
   let success: RunOutcome | null = null;
   const uncallable: Answer[] = [];
   const hasStoppedCopy = (): boolean => before[0]?.state === "found" && !mayRun(held, before[0]);
-  for (const definition of hasCopy ? before : distinct([...before, operation])) {
+  const formerLast = before.toSorted(
+    (a, b) => Number(a.state === "former") - Number(b.state === "former"),
+  );
+  for (const definition of hasCopy ? formerLast : distinct([...before, operation])) {
     const call = under(operation, definition);
     const outcome = yield call;
     held = heldAfter(held, call, outcome);

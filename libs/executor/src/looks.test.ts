@@ -6,6 +6,7 @@ const operationOf = (resource, task = "monitor") => ({
   task,
   transitionKey: "1:0:7:look",
   timeoutMs: 20_000,
+  meta: {},
 });
 const NOT_RUNNING = { status: "done", rc: 7 };
 

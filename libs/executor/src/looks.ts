@@ -5,6 +5,7 @@
  * Invariants:
  * - A resource has at most one look running, and none beside another operation.
  * - No operation waits for a look, except a repeat of a recurring monitor.
+ * - A look of the DC waits for no other look.
  * - A look that nobody has asked for lately does not begin.
  */
 import type { MonotonicMs, ResourceId } from "@quorate/core";
@@ -12,7 +13,7 @@ import type { ExecutorEffect, RunOutcome } from "./effect.ts";
 import { changesState } from "./history.ts";
 import type { LookAnswer, Operation } from "./types.ts";
 
-/** On a look, and visible to its agent. */
+/** On a look, and visible to its agent. In a request, the value `patrol` marks the patrol's. */
 export const LOOK_META = "quorate_look";
 /** A request is answered after this time, even if some of its looks have not ended. */
 export const LOOK_REPLY_MS = 300;
@@ -83,10 +84,8 @@ export class Looks {
 
   /** Call before any other operation begins. If that one changes no state, the look is repeated. */
   yieldTo({ resource, task }: Operation, nowMs: MonotonicMs): void {
-    const run = this.#runs.get(resource);
+    const run = this.#kill(resource);
     if (run === undefined) return;
-    this.#runs.delete(resource);
-    this.#options.emit({ kind: "kill", callId: run.callId });
     if (changesState(task)) run.look.answer = answerOf(run.look, null, nowMs - run.sinceMs);
     else this.#waiting.add(run.look);
   }
@@ -129,10 +128,20 @@ export class Looks {
       this.#looks.set(key, look);
       if (asked.task === "monitor" && asked.timeoutMs > 0) this.#waiting.add(look);
       else look.answer = answerOf(look, null, 0);
+      const isFirst = look.answer === null && asked.meta[LOOK_META] !== "patrol";
+      const run = isFirst ? this.#kill(asked.resource) : undefined;
+      if (run !== undefined) run.look.answer = answerOf(run.look, null, nowMs - run.sinceMs);
     }
     const look = this.#looks.get(key)!;
     look.askedAtMs = nowMs;
     return look;
+  }
+
+  #kill(resource: ResourceId): LookRun | undefined {
+    const run = this.#runs.get(resource);
+    this.#runs.delete(resource);
+    if (run !== undefined) this.#options.emit({ kind: "kill", callId: run.callId });
+    return run;
   }
 
   #forget(nowMs: MonotonicMs): void {

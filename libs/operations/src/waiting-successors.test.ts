@@ -16,7 +16,8 @@ const EVERY = /^web will wait: .* disk may still run on oak\. No resource create
 const ALIKE = /^web will wait: .* No resource with its agent/;
 
 test.each([
-  { name: "is blocked", state: { managed: false, blocked: true }, type: "Web", want: [EVERY] },
+  { name: "is blocked", state: { managed: false, blocked: true }, type: "Web", want: [] },
+  { name: "is blocked", state: { managed: false, blocked: true }, type: "Disk", want: [ALIKE] },
   { name: "is stopping", state: {}, type: "Web", want: [EVERY] },
   { name: "has stopped", state: { runningOn: [] }, type: "Disk", want: [] },
   { name: "is in maintenance", state: { managed: false }, type: "Web", want: [] },

@@ -158,7 +158,7 @@ export { type LinkEnd, type OrderLink, orderLinks } from "./state/order-links.ts
 export { lastOperationOf } from "./state/unverified-history.ts";
 export { definitionCopier } from "./state/last-definition.ts";
 export { outlookOf } from "./state/stop-outlook.ts";
-export { hasCrashed } from "./state/crashed-copies.ts";
+export { crashOf, hasCrashed } from "./state/crashed-copies.ts";
 export {
   hasInconclusiveProbe,
   holderAt,

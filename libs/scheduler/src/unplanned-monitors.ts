@@ -22,6 +22,7 @@ export interface CopyCheck {
   /** The role that the history shows. */
   readonly role: "Stopped" | "Started" | "Unpromoted" | "Promoted";
   readonly hasFailed: boolean;
+  readonly isPromotable: boolean;
   readonly probe: () => Action;
   /** Returns a call of the recurring monitor for its role. */
   readonly monitor: () => Action;
@@ -88,6 +89,7 @@ function checkOf(cluster: Cluster, instances: readonly Resource[], node: Node): 
     resource: displayId(resource),
     node: node.name,
     role,
+    isPromotable: topOf(resource).clone?.promotable === true,
     hasFailed: active?.failed === true,
     probe: () => unplannedAction(cluster, { ...call, targetRc: RC.notRunning }),
     monitor: () => unplannedAction(cluster, { ...call, ...monitorOf(resource, role) }),

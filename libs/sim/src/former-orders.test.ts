@@ -287,6 +287,7 @@ test("the interlock keeps the order if the scheduler's graph has no edges", () =
   });
   const ignore = () => null;
   site.world.workload = {
+    onLook: () => {},
     onScheduled,
     onOrder: ignore,
     beginAgent: ignore,

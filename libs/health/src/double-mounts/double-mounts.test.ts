@@ -228,7 +228,8 @@ test.each([
     expect(doubleMounts(change, 0)).toHaveLength(findings);
     return process.cpuUsage(began).user / 1_000;
   };
-  const [small, large] = [cpuMs(500), cpuMs(4_000)];
+  // A garbage collection of the other tests' objects may fall into one run
+  const [small, large] = [500, 4_000].map((count) => Math.min(cpuMs(count), cpuMs(count)));
   // A quadratic search would take 64 times as long
   expect(large).toBeLessThan(24 * Math.max(small, 20));
 });

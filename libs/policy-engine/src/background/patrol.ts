@@ -4,7 +4,13 @@
  */
 import { type XmlElement, configurationOf, isTrue } from "@quorate/cib";
 import { LOOK_LEVEL, type MonotonicMs, type ResourceId, type Steps } from "@quorate/core";
-import type { ExecutorReply, ExecutorRequest, LookAnswer, Operation } from "@quorate/executor";
+import {
+  type ExecutorReply,
+  type ExecutorRequest,
+  LOOK_META,
+  type LookAnswer,
+  type Operation,
+} from "@quorate/executor";
 import type { Finding } from "@quorate/health";
 import { maintenanceSettings, nodeAttribute, transientAttribute } from "@quorate/replica";
 import { OWN_PROBLEMS, readProblems } from "../problems/store-problems-in-attributes.ts";
@@ -116,7 +122,8 @@ export class Patrol {
       this.#probeCount += 1;
       const probe = probes.get(turn.resource)!;
       const transitionKey = `${this.#probeCount}:0:${probe.targetRc}:patrol`;
-      const begun = { turn, operation: { ...probe, transitionKey }, sinceMs: nowMs, requests: 0 };
+      const operation = { ...probe, transitionKey, meta: { ...probe.meta, [LOOK_META]: "patrol" } };
+      const begun = { turn, operation, sinceMs: nowMs, requests: 0 };
       this.#running.add(begun);
       this.#ask(begun);
     }

@@ -54,7 +54,7 @@ export function planLooks(graph: Graph, draft: Draft): readonly LookSet[] {
     if (gains.length === 0) return local;
     const everywhere = stack
       .flatMap((top) => calls.of(top))
-      .filter((call) => !starts.has(call) || call.monitor !== undefined);
+      .filter((call) => !starts.has(call) || calls.mayBePromoted(call));
     return [
       ...local,
       { stack: name, calls: everywhere, before: gains, beforeUnlessRecovering: stops },
@@ -70,8 +70,8 @@ class Calls {
   readonly #probes: ReadonlyMap<string, Action>;
   readonly #stops: { has(place: Place): boolean };
   readonly #unexpected: { has(place: Place): boolean };
-  /** The top-level resources with a promotion, and those with an unexpected primary. */
-  readonly #promoting: ReadonlySet<ResourceId>;
+  readonly #promotable = new Set<ResourceId>();
+  /** The top-level resources with an unexpected primary. */
   readonly #contested: ReadonlySet<ResourceId>;
   readonly #checks = new Map<ResourceId, readonly CopyCheck[]>();
   readonly #calls = new Map<CopyCheck, LookCall | null>();
@@ -90,13 +90,17 @@ class Calls {
     this.#probes = new Map(probes.map((probe) => [placeKey(probe), probe]));
     this.#stops = placesOf(withTask("stop"));
     this.#unexpected = placesOf(unexpected);
-    this.#promoting = topsOf(withTask("promote"));
     this.#contested = topsOf(unexpected);
   }
 
   /** True for the demotion of an instance that the cluster has not promoted. */
   isAdoptable(action: OperationAction): boolean {
     return action.task === "demote" && this.#unexpected.has(action);
+  }
+
+  /** A start adopts a copy on its node without harm, but would hide that copy's promotion. */
+  mayBePromoted({ resource }: LookCall): boolean {
+    return this.#promotable.has(resource);
   }
 
   of(top: ResourceId): readonly LookCall[] {
@@ -126,9 +130,10 @@ class Calls {
   }
 
   #newCall(top: ResourceId, check: CopyCheck): LookCall | null {
-    const { resource, node, role, hasFailed } = check;
+    const { resource, node, role, hasFailed, isPromotable } = check;
+    if (isPromotable) this.#promotable.add(resource);
     // The monitor of a failed copy would only fail or hang again
-    const needsRole = this.#contested.has(top) || (this.#promoting.has(top) && !hasFailed);
+    const needsRole = this.#contested.has(top) || (isPromotable && !hasFailed);
     const monitor = role !== "Stopped" && needsRole ? check.monitor() : null;
     const needsProbe = role === "Stopped" || this.#stops.has(check);
     const probe = needsProbe ? (this.#probes.get(placeKey(check)) ?? check.probe()) : null;

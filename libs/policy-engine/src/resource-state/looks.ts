@@ -1,10 +1,20 @@
 /** What the DC's looks and the patrol share. Source: docs/adr/0052-looks.md. */
-import type { NodeName, Steps, WallMs } from "@quorate/core";
+import { child, children, configurationOf, pathTo, readNvpairs } from "@quorate/cib";
+import type { NodeName, ResourceId, Steps, WallMs } from "@quorate/core";
 import { type Definition, type Operation, isSameDefinition } from "@quorate/executor";
 import { OCF_EXIT, meansActive } from "@quorate/ocf";
-import { type Replica, allHolders, holderDefinition } from "@quorate/replica";
+import {
+  type Replica,
+  allHolders,
+  configuredId,
+  definitionCopier,
+  holderDefinition,
+} from "@quorate/replica";
 import { probesOnInSteps } from "@quorate/scheduler";
 import { operationOf } from "../io/action-to-operation.ts";
+
+/** The parameters whose number tells two resources apart. */
+const NUMBERED = /port|id$|lun|num|minor|index|instance/i;
 
 /**
  * Returns the probe of each resource that `resource-discovery` and `enable-startup-probes` permit on
@@ -24,7 +34,7 @@ export function* probesForInSteps(
  * another resource that runs there.
  */
 export function showsCopy(
-  replica: Pick<Replica, "nodes" | "ledger" | "notes">,
+  replica: Pick<Replica, "cib" | "nodes" | "ledger" | "notes">,
   node: NodeName,
   probe: Definition & Pick<Operation, "resource">,
   rc: number | null,
@@ -36,14 +46,16 @@ export function showsCopy(
 
 /** If no parameter names anything, an OCF agent may go by the resource's id, as Dummy does. */
 function hasTwin(
-  replica: Pick<Replica, "nodes" | "ledger" | "notes">,
+  replica: Pick<Replica, "cib" | "nodes" | "ledger" | "notes">,
   node: NodeName,
   probe: Definition & Pick<Operation, "resource">,
 ): boolean {
   if (probe.agent.class === "ocf" && !Object.values(probe.parameters).some(mayBeName)) return false;
   return allHolders(replica.ledger)
     .filter((holder) => holder.node === node && holder.resource !== probe.resource)
-    .flatMap((holder) => holderDefinition(replica, holder) ?? [])
+    .flatMap(
+      (holder) => holderDefinition(replica, holder) ?? configured(replica, holder.resource) ?? [],
+    )
     .some((held) => isSameDefinition(identityOf(held), identityOf(probe)));
 }
 
@@ -52,9 +64,29 @@ export function mayBeName(value: string): boolean {
   return !/^(\d*|true|false|yes|no|on|off)$/i.test(value);
 }
 
+/** Returns the definition of a copy that is still starting. Rules are ignored. */
+function configured({ cib }: Pick<Replica, "cib">, resource: ResourceId): Definition | undefined {
+  const configuration = configurationOf(cib.root);
+  const path = pathTo(child(configuration, "resources")!, configuredId(resource));
+  const [primitive, ...ancestors] = path?.toReversed() ?? [];
+  if (primitive === undefined) return undefined;
+  const definition = definitionCopier(configuration)(primitive, ancestors);
+  const sets = children(definition, "instance_attributes").toReversed();
+  const { class: standard = "", provider = null, type = "" } = definition.attributes;
+  return {
+    agent: { class: standard, provider, type },
+    parameters: Object.fromEntries(sets.flatMap((set) => [...readNvpairs(set)])),
+  };
+}
+
 /** Only an OCF agent has parameters. The other classes may all name one unit. */
 function identityOf(definition: Definition): Definition {
-  if (definition.agent.class === "ocf") return definition;
+  if (definition.agent.class === "ocf") {
+    const identifying = Object.entries(definition.parameters).filter(
+      ([name, value]) => mayBeName(value) || NUMBERED.test(name),
+    );
+    return { agent: definition.agent, parameters: Object.fromEntries(identifying) };
+  }
   const type = definition.agent.type.replace(/\.service$/, "");
   return { agent: { class: "service", provider: null, type }, parameters: {} };
 }

@@ -167,7 +167,7 @@ function failureOf(
     return { state: "invalid", doubt: { ...doubt, correctable: task } };
   if (task !== "stop") return { state: doubt.origin, doubt };
   if (isDeferred === true) {
-    const detail = `${doubt.detail}, and is tried again once no confirmed copy runs`;
+    const detail = `${doubt.detail}, and is tried again when another node needs the resource`;
     return { state: "deferred", doubt: { ...doubt, detail, correctable: task } };
   }
   if (BLOCKING_CODES.includes(rc))

@@ -34,6 +34,16 @@ export function hasCrashed(replica: Noted, place: Place): boolean {
   return crashOf(replica, place) !== undefined;
 }
 
+/** Call for every result. Without monitors, a restart by hand would go unnoticed. */
+export function noteWatch({ notes }: Replica, node: NodeName, result: OperationResult): void {
+  const { resource, task, intervalMs } = result.operation;
+  const key = keyOf({ resource, node });
+  const crash = notes.crashed.get(key);
+  const isUnwatched = intervalMs > 0 && result.status === "cancelled";
+  if (crash !== undefined && (isUnwatched || (task === "stop" && result.callId > crash.callId)))
+    notes.crashed.set(key, { ...crash, isUnwatched });
+}
+
 /**
  * Call for every result that was not cancelled, in the order of the calls. `isClaim` is true for
  * the history of a claimed executor, which repeats earlier results but may lack the monitor's.

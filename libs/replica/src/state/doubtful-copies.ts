@@ -142,6 +142,7 @@ function doubtAfter(
     earlier?.isUnexpected ?? (!hasHolder(operation) && targetRc === OCF_EXIT.notRunning);
   const origin = {
     isUnexpected,
+    digest: earlier?.digest ?? operationDigest(operation.parameters),
     ...(earlier?.followsStart && { followsStart: earlier.followsStart }),
   };
   if (rc === OCF_EXIT.possiblyRunning || earlier?.blocks === "always")

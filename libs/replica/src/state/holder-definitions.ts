@@ -4,7 +4,7 @@
  * migration. It contains secrets, and no client may read it.
  */
 import type { NodeName } from "@quorate/core";
-import { type OperationResult, isFailure } from "@quorate/executor";
+import { type OperationResult, hasHolder, isFailure } from "@quorate/executor";
 import { meansActive } from "@quorate/ocf";
 import { evidenceOf } from "./holder-evidence.ts";
 import { holdersOf, isArrival } from "./holder-ledger.ts";
@@ -45,8 +45,10 @@ export function noteDefinition(replica: Replica, node: NodeName, result: Operati
     for (const holder of holdersOf(replica.ledger, resource))
       if (isArrival(holder) && holder.resource === resource && holder.source === node)
         note(holder.node);
-  if (evidenceOf(result) === "stopped") definitions.delete(`${resource} ${node}`);
-  else if (showsDefinition(result)) note(node);
+  // A claimed history may repeat an old probe, and lack the stop that has followed it
+  const isFreshStart = task === "start" && !hasHolder(result.operation);
+  if (evidenceOf(result) === "stopped" || isFreshStart) definitions.delete(`${resource} ${node}`);
+  if (showsDefinition(result)) note(node);
 }
 
 /** Call after a command that may have ended holders without a result. */

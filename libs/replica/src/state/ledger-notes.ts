@@ -31,6 +31,8 @@ export interface DoubtfulCopy extends Place {
   readonly blocks: Extract<Blocking, "always" | "rejection"> | null;
   /** Set if the doubt began with a start: one that the agent has rejected, or any other failure. */
   readonly followsStart?: "rejected" | "failed";
+  /** The digest of the parameters under which its probe has first failed. */
+  readonly digest?: string;
   /** True if its stop has failed, and is tried again when another node needs the resource. */
   readonly isDeferred?: true;
   /** True if the probe that first failed followed maintenance. */
@@ -60,6 +62,8 @@ export interface CrashedCopy extends Place {
   readonly callId: number;
   /** True if someone may have migrated it by hand. */
   readonly mayMigrate?: true;
+  /** True if its monitors were cancelled, as in maintenance, and no stop has followed. */
+  readonly isUnwatched?: boolean;
 }
 
 /** The failed migrations of a resource that has stayed on `node`. See failed-migrations.ts. */

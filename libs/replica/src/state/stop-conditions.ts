@@ -2,6 +2,7 @@
  * Finds the conditions of `FAILED_STOP_RULES` that the log shows before a stop is sent.
  * Source: docs/internals/interlock.md.
  */
+import type { XmlElement } from "@quorate/cib";
 import { FAILED_STOP_LEVEL, type NodeName, type ResourceId } from "@quorate/core";
 import { type Blocking, isRejection } from "@quorate/executor";
 import { OCF_EXIT } from "@quorate/ocf";
@@ -29,7 +30,9 @@ export function stopConditions(source: CopySource, place: Place): readonly Block
     "never-ran": !hasRun(source, place.resource),
     "rejected-start": start === "rejected",
     "failed-probe": doubt !== undefined && isOnlyProbed(doubt),
-    "fenced-before": source.notes.fencedStops.has(configuredId(place.resource)),
+    "fenced-before":
+      source.notes.fencedStops.has(configuredId(place.resource)) ||
+      (start !== undefined && callsElsewhere(source, place).some(mayCostNode)),
   };
   const names = Object.keys(found) as Blocking[];
   return [...rejectedOrRechecked, ...names.filter((name) => found[name])];
@@ -42,17 +45,41 @@ export function stopConditions(source: CopySource, place: Place): readonly Block
 export function isMereTypo(source: CopySource, place: Place): boolean {
   const doubt = doubtfulCopy(source, place);
   if (doubt === undefined || source.featureLevel < FAILED_STOP_LEVEL) return false;
-  return isOnlyProbed(doubt) && doubt.blocks !== "always" && !hasRun(source, place.resource);
+  if (!isOnlyProbed(doubt) || doubt.blocks === "always" || hasRun(source, place.resource))
+    return false;
+  // A definition that works on another node is no typo
+  return !callsElsewhere(source, place).some(
+    (call) => Number(call["rc-code"]) === OCF_EXIT.notRunning && call["op-digest"] === doubt.digest,
+  );
 }
 
 /** Call when the fencing of a node begins. The note ends when the resource runs again. */
 export function noteFencedStops({ cib, notes }: Replica, node: NodeName): void {
   const state = nodeState(cib, node);
   for (const history of state === null ? [] : historyOf(state)) {
-    const { operation, "rc-code": rc } = lastCallOf(history)?.attributes ?? {};
-    if (operation === "stop" && !HARMLESS_STOPS.includes(Number(rc)))
+    if (isFatalStop(lastCallOf(history)?.attributes ?? {}))
       notes.fencedStops.add(configuredId(history.attributes["id"]!));
   }
+}
+
+type Call = XmlElement["attributes"];
+
+/** Returns the resource's last call on each other node. */
+function callsElsewhere({ cib, nodes }: CopySource, { resource, node }: Place): readonly Call[] {
+  return [...nodes.keys()]
+    .filter((other) => other !== node)
+    .flatMap((other) => resourceHistory(cib, other, resource) ?? [])
+    .map((history) => lastCallOf(history)?.attributes ?? {});
+}
+
+/** The instances of a clone fail together, before the first fencing has begun. */
+function mayCostNode(call: Call): boolean {
+  const isFailedStart = call["operation"] === "start" && Number(call["rc-code"]) !== OCF_EXIT.ok;
+  return isFailedStart || isFatalStop(call);
+}
+
+function isFatalStop({ operation, "rc-code": rc }: Call): boolean {
+  return operation === "stop" && !HARMLESS_STOPS.includes(Number(rc));
 }
 
 function hasRun({ notes }: CopySource, resource: ResourceId): boolean {

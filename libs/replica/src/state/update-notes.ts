@@ -3,7 +3,7 @@ import type { Cib } from "@quorate/cib";
 import type { NodeName, WallMs } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { Command } from "./command.ts";
-import { noteCrash, pruneCrashes } from "./crashed-copies.ts";
+import { noteCrash, noteWatch, pruneCrashes } from "./crashed-copies.ts";
 import { updateDepartures } from "./departure-rechecks.ts";
 import { noteDoubt, noteProbe, pruneDoubts, pruneInconclusive } from "./doubtful-copies.ts";
 import { pruneEarlierDevices } from "./earlier-devices.ts";
@@ -72,6 +72,7 @@ function noteResults(
   const { node } = source;
   for (const result of results.toSorted((a, b) => a.callId - b.callId)) {
     noteProbe(replica, node, result);
+    if (!source.isClaim) noteWatch(replica, node, result);
     if (result.status === "cancelled" || result.operation.agent.class === "stonith") continue;
     noteDoubt(replica, node, result);
     noteDefinition(replica, node, result);

@@ -5,8 +5,8 @@
  *
  * Invariants:
  * - Only a finding changes a plan. An error or a missing answer only ends a wait.
- * - An answer serves for `SERVES_MS`, and never beyond a change by a client or an idle moment.
- * - A missed look is not repeated before such a moment.
+ * - An answer serves for `SERVES_MS`, and a missed look is not repeated in its episode.
+ * - An idle moment ends both. So does a change by a client, except for a recovery.
  */
 import type { MonotonicMs, NodeName, ResourceId } from "@quorate/core";
 import {
@@ -16,6 +16,7 @@ import {
   type OperationResult,
   changesState,
   isProbe,
+  isSameDefinition,
 } from "@quorate/executor";
 import { type Replica, holderAt } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
@@ -23,14 +24,13 @@ import { type OperationAction, isOperation, operationOf } from "../../io/action-
 import type { DcEffect, LookCall, LookSet } from "../../io/effects.ts";
 import { type Place, placeKey, placesOf } from "../../snapshot/facts.ts";
 import { REQUEST_TIMEOUT_MS } from "./executor-link.ts";
+import { type Episode, Episodes } from "./look-episodes.ts";
 import { LookFindings, type Sighting } from "./look-findings.ts";
 import { urgentStacks } from "./urgent-stacks.ts";
 
 const SERVES_MS = 10_000;
 /** With the next tick, a recovery waits 2 s at most. */
 const RECOVERY_WAIT_MS = 1_900;
-/** Bounds the life of a missed look while the DC is never idle. */
-const MISSED_SERVES_MS = 600_000;
 const RESEND_MS = LOOK_REPLY_MS + 200;
 const LOOKS_PER_REQUEST_MAX = 256;
 
@@ -54,7 +54,7 @@ interface Question {
 
 interface Wait {
   readonly set: LookSet;
-  readonly isUrgent: boolean;
+  readonly episode: Episode;
   /** The operations that have yet to be sent. */
   readonly unsent: Set<string>;
   /** The last verdict, which holds until that time unless an answer arrives. */
@@ -66,26 +66,27 @@ export class Looks {
   readonly findings: LookFindings;
   readonly #questions = new Map<string, Question>();
   /** Until when the last answer about each place serves. */
-  readonly #servesUntilMs = new Map<string, MonotonicMs>();
-  /** The nodes that have missed a look, with the stack for which they are not asked again. */
-  readonly #silent = new Set<string>();
+  readonly #answers = new Map<string, { resource: ResourceId; untilMs: MonotonicMs }>();
+  readonly #episodes: Episodes;
   /** The waits of the current plan, by operation and by the place of each look. */
   #waitsBefore = new Map<string, Wait[]>();
   #waitsFor = new Map<string, Wait[]>();
   #session = "";
   #count = 0;
   #askAtMs: MonotonicMs = Infinity;
-  /** True if a client has changed the configuration since the DC was last idle. */
-  #followsChange = false;
+  /** True if a client may have changed the configuration since a DC was last idle. */
+  #followsChange = true;
 
   constructor(options: LooksOptions) {
     this.#options = options;
     this.findings = new LookFindings(options.replica);
+    this.#episodes = new Episodes(options.replica);
   }
 
   /** Call when a transition begins. Its looks begin at once, beside its stops and fencings. */
   onPlan(sets: readonly LookSet[], graph: Graph, session: string, nowMs: MonotonicMs): void {
     this.#session = session;
+    this.#endPausedEpisodes(nowMs);
     this.#waitsBefore = new Map();
     this.#waitsFor = new Map();
     if (sets.length === 0) return;
@@ -94,12 +95,12 @@ export class Looks {
     const probed = placesOf(operations.filter(isProbe));
     const isUrgent = urgentStacks(graph, this.#options.replica, this.#followsChange);
     for (const set of sets) {
-      const held = isUrgent(set.stack)
-        ? set.before
-        : [...set.before, ...set.beforeUnlessRecovering];
+      const episode = this.#episodes.join(set.stack, nowMs);
+      episode.isRecovery ||= isUrgent(set.stack);
+      const held = episode.isRecovery ? set.before : [...set.before, ...set.beforeUnlessRecovering];
       const unsent = new Set(held.map(stepKey).filter((key) => planned.has(key)));
       if (unsent.size === 0) continue;
-      const wait: Wait = { set, isUrgent: isUrgent(set.stack), unsent, verdict: null };
+      const wait: Wait = { set, episode, unsent, verdict: null };
       for (const key of unsent) append(this.#waitsBefore, key, wait);
       for (const call of set.calls) {
         append(this.#waitsFor, placeKey(call), wait);
@@ -151,7 +152,9 @@ export class Looks {
       const place = { resource, node };
       const question = this.#questions.get(placeKey(place));
       if (question?.operation.transitionKey !== transitionKey) continue;
-      this.#settle(place, nowMs + (rc === null ? MISSED_SERVES_MS : SERVES_MS));
+      this.#settle(place, nowMs);
+      for (const { episode } of rc === null ? (this.#waitsFor.get(placeKey(place)) ?? []) : [])
+        episode.missed.add(placeKey(place));
       // The ledger does not show that operation yet
       if (!changing.has(place)) sightings.push({ ...question, rc });
     }
@@ -169,35 +172,42 @@ export class Looks {
     if (!isProbe(operation) && !changesState(operation.task)) return;
     const place = { resource: operation.resource, node };
     this.findings.onResult(place, status);
-    if (status !== "cancelled") this.#settle(place, nowMs + SERVES_MS);
+    this.#episodes.prolong(place.resource, nowMs);
+    if (status !== "cancelled") this.#settle(place, nowMs);
   }
 
   /** Call when a client has changed the configuration. Its owner may have worked by hand before. */
   onChange(): void {
-    this.#forgetAnswers();
+    this.#episodes.end(({ isRecovery }) => !isRecovery);
+    for (const [key, { resource }] of this.#answers)
+      if (!this.#episodes.isRecovering(resource)) this.#answers.delete(key);
+    this.findings.forgetRoles();
+    for (const waits of this.#waitsBefore.values()) for (const wait of waits) wait.verdict = null;
     this.#followsChange = true;
   }
 
   onIdle(): void {
-    this.#forgetAnswers();
+    this.#episodes.end(() => true);
+    this.#questions.clear();
+    this.#answers.clear();
+    this.findings.forgetRoles();
     this.#followsChange = false;
     this.#waitsBefore.clear();
     this.#waitsFor.clear();
     this.findings.onIdle();
   }
 
-  #forgetAnswers(): void {
-    this.#questions.clear();
-    this.#servesUntilMs.clear();
-    this.#silent.clear();
-    this.findings.forgetRoles();
-    for (const waits of this.#waitsBefore.values()) for (const wait of waits) wait.verdict = null;
+  #endPausedEpisodes(nowMs: MonotonicMs): void {
+    for (const waits of this.#waitsBefore.values())
+      for (const { unsent, episode } of waits) if (unsent.size > 0) episode.activeAtMs = nowMs;
+    for (const { resource } of this.#options.inProgress()) this.#episodes.prolong(resource, nowMs);
+    this.#episodes.endPaused(nowMs);
   }
 
-  #settle(place: Place, untilMs: MonotonicMs): void {
+  #settle(place: Place, nowMs: MonotonicMs): void {
     const key = placeKey(place);
     this.#questions.delete(key);
-    this.#servesUntilMs.set(key, untilMs);
+    this.#answers.set(key, { resource: place.resource, untilMs: nowMs + SERVES_MS });
     for (const wait of this.#waitsFor.get(key) ?? []) wait.verdict = null;
   }
 
@@ -208,39 +218,40 @@ export class Looks {
   }
 
   #verdictOf(wait: Wait, nowMs: MonotonicMs): NonNullable<Wait["verdict"]> {
-    const { set, isUrgent } = wait;
+    const { set, episode } = wait;
     const open = set.calls.flatMap((call) => this.#require(call, wait, nowMs) ?? []);
     const deadlineOf = ({ askedAtMs, operation }: Question): MonotonicMs =>
-      askedAtMs + (isUrgent ? RECOVERY_WAIT_MS : operation.timeoutMs + REQUEST_TIMEOUT_MS);
+      askedAtMs +
+      (episode.isRecovery ? RECOVERY_WAIT_MS : operation.timeoutMs + REQUEST_TIMEOUT_MS);
     const deadlineMs = open.reduce((last, question) => Math.max(last, deadlineOf(question)), 0);
     if (nowMs < deadlineMs) return { isOver: false, untilMs: deadlineMs };
-    for (const { call } of open) this.#noteMiss(call, set.stack);
+    for (const { call } of open) this.#noteMiss(call, wait);
     const untilMs = set.calls
-      .map((call) => this.#servesUntilMs.get(placeKey(call)) ?? Infinity)
+      .map((call) => this.#answers.get(placeKey(call))?.untilMs ?? Infinity)
       .reduce((first, atMs) => (atMs > nowMs ? Math.min(first, atMs) : first), Infinity);
     return { isOver: true, untilMs };
   }
 
-  #noteMiss({ resource, node }: Place, stack: ResourceId): void {
-    const key = placeKey({ resource: stack, node });
-    if (this.#silent.has(key)) return;
-    this.#silent.add(key);
+  #noteMiss({ resource, node }: Place, { set, episode }: Wait): void {
+    if (episode.missed.has(stackKey(set, node))) return;
+    episode.missed.add(stackKey(set, node));
     const message = "a node has not answered a look in time; its last known state stands";
     this.#options.emit({ kind: "log", level: "warn", message, fields: { node, resource } });
   }
 
   /** Returns the open question about the place, which it asks if necessary. Null needs no wait. */
-  #require(call: LookCall, { set }: Wait, nowMs: MonotonicMs): Question | null {
+  #require(call: LookCall, { set, episode }: Wait, nowMs: MonotonicMs): Question | null {
     const key = placeKey(call);
-    if (nowMs < (this.#servesUntilMs.get(key) ?? 0)) return null;
-    if (this.#silent.has(placeKey({ resource: set.stack, node: call.node }))) return null;
-    if (this.#questions.has(key)) return this.#questions.get(key)!;
+    if (nowMs < (this.#answers.get(key)?.untilMs ?? 0)) return null;
+    if (episode.missed.has(key) || episode.missed.has(stackKey(set, call.node))) return null;
     // The transition itself may have started or stopped the copy
     const action = holderAt(this.#options.replica, call) === undefined ? call.probe : call.monitor;
     if (action === undefined) return null;
-    this.#count += 1;
-    const name = { transition: this.#count, session: `look-${this.#session}` };
+    const name = { transition: this.#count + 1, session: `look-${this.#session}` };
     const question = { call, operation: operationOf(action, name), askedAtMs: nowMs };
+    const open = this.#questions.get(key);
+    if (open !== undefined && isSameCall(open.operation, question.operation)) return open;
+    this.#count += 1;
     this.#questions.set(key, { ...question, token: null, sentAtMs: nowMs });
     this.#askAtMs = nowMs;
     return this.#questions.get(key)!;
@@ -256,6 +267,15 @@ export class Looks {
     const timeoutMs = LOOK_REPLY_MS + REQUEST_TIMEOUT_MS;
     this.#options.emit({ kind: "executorRequest", node, token, request, timeoutMs });
   }
+}
+
+/** Stands for all looks of the stack on the node. */
+function stackKey({ stack }: LookSet, node: NodeName): string {
+  return `stack ${placeKey({ resource: stack, node })}`;
+}
+
+function isSameCall(a: Operation, b: Operation): boolean {
+  return a.intervalMs === b.intervalMs && isSameDefinition(a, b);
 }
 
 function stepKey(step: Place & { readonly task: string }): string {

@@ -7,6 +7,7 @@ import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import {
   BLOCKS_META,
+  CRASHED_META,
   HOLDER_META,
   INTERIM_META,
   type Interim,
@@ -24,6 +25,7 @@ import {
 import { OCF_EXIT, ocfExitName } from "@quorate/ocf";
 import {
   type Replica,
+  crashOf,
   hasInconclusiveProbe,
   holderAt,
   isInconclusive,
@@ -143,7 +145,11 @@ function marksOf(action: OperationAction, replica: Replica): Record<string, stri
   const isHeld = holdersOf(replica.ledger, action.resource).some(
     ({ resource, node }) => node === action.node && resource === action.resource,
   );
-  return isHeld && !isMereTypo(replica, action) ? { [HOLDER_META]: "true" } : null;
+  if (!isHeld || isMereTypo(replica, action)) return null;
+  // Its former definition may no longer be callable, which leaves no doubt after a crash
+  const crash = isProbe(action) ? crashOf(replica, action) : undefined;
+  const isDown = crash !== undefined && crash.isUnwatched !== true;
+  return { [HOLDER_META]: "true", ...(isDown && { [CRASHED_META]: "true" }) };
 }
 
 function recoded(result: OperationResult, rc: number): OperationResult {

@@ -1,35 +1,67 @@
 /** Decides which operations of a graph may wait only briefly for a look. */
+import {
+  type XmlElement,
+  configurationOf,
+  constraintsNamed,
+  isTrue,
+  memoized,
+  resourcesNamedBy,
+} from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
-import type { Replica } from "@quorate/replica";
+import { type Replica, nodeAttribute } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
-import { isLowering, isOperation } from "../../io/action-to-operation.ts";
-import { isAtSystemShutdown } from "../../node-state/leave-request.ts";
+import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
+import { isAskedToLeave, isAtSystemShutdown } from "../../node-state/leave-request.ts";
 import { mandatorySets, topOf } from "../../resource-state/related-resources.ts";
 import { failedResources, gainingResources } from "./recovered-resources.ts";
 
 /**
- * Returns a test for the first resource of a stack. It is true for a recovery, and for the stops of
- * a machine that shuts down. A start that follows a client's change, as after `enable`, is neither.
+ * Returns a test for the first resource of a stack. It is true for a recovery, for a move that an
+ * attribute such as `pingd` may have caused, and for the stops of a machine that shuts down. A start
+ * that follows a client's change, as after `enable`, is none of these.
  */
 export function urgentStacks(
   graph: Graph,
   replica: Replica,
   followsChange: boolean,
 ): (top: ResourceId) => boolean {
+  const { cib } = replica;
   const isFencing = graph.actions.some(({ kind, task }) => kind === "fence" && task !== "on");
   const gaining = gainingResources(graph).filter(
     (id) => !followsChange || isFencing || replica.displaced.has(topOf(replica, id)),
   );
-  const leaving = graph.actions
-    .filter(isOperation)
-    .filter((action) => isLowering(action) && isAtSystemShutdown(replica.cib, action.node))
-    .map(({ resource }) => resource);
   // The dependents of a recovered clone are in other stacks, and its recovery waits for their stops
   const setOf = mandatorySets(replica);
+  const monitored = new Set(
+    followsChange
+      ? []
+      : placedByAttributes(configurationOf(cib.root)).map((id) => setOf(topOf(replica, id))),
+  );
+  const isDrivenOff = ({ resource, node }: OperationAction): boolean =>
+    monitored.has(setOf(topOf(replica, resource))) &&
+    !isTrue(nodeAttribute(cib, node, "standby")) &&
+    !isAskedToLeave(cib, node);
+  const leaving = graph.actions
+    .filter(isOperation)
+    .filter(isLowering)
+    .filter((action) => isAtSystemShutdown(cib, action.node) || isDrivenOff(action))
+    .map(({ resource }) => resource);
   const urgent = new Set(
     [...failedResources(graph, replica), ...gaining, ...leaving].map((id) =>
       setOf(topOf(replica, id)),
     ),
   );
   return (top) => urgent.has(setOf(top));
+}
+
+/** Returns the resources whose location depends on a node attribute that is not built in. */
+const placedByAttributes = memoized((configuration: XmlElement): readonly ResourceId[] =>
+  constraintsNamed(configuration, "rsc_location")
+    .filter(readsAttribute)
+    .flatMap((location) => resourcesNamedBy(configuration, location)),
+);
+
+function readsAttribute({ attributes, children }: XmlElement): boolean {
+  const name = attributes["attribute"] ?? attributes["score-attribute"];
+  return name?.startsWith("#") === false || children.some(readsAttribute);
 }

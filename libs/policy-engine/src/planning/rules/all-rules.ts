@@ -8,7 +8,6 @@ import {
   pinsOfSurvivors,
 } from "./begun-migrations.ts";
 import { completeClones } from "./clone-completion.ts";
-import { markCrashedProbes } from "./crashed-probes.ts";
 import { retriesOfDeferred } from "./deferred-stops.ts";
 import { holdDepartures } from "./departures.ts";
 import {
@@ -82,7 +81,6 @@ export const PLACEMENT_RULES: readonly PlacementRule[] = [
 export const GRAPH_RULES: readonly GraphRule[] = [
   completeClones,
   markRechecks,
-  markCrashedProbes,
   markPinnedMonitors,
   markStopsBesideUsers,
   orderNestedGuests,

@@ -3,7 +3,7 @@
  * known to run. A node is fenced only for a stop that has failed there.
  * Source: docs/internals/interlock.md.
  */
-import { relationsOf, topIdOf } from "@quorate/cib";
+import { isSingle, relationsOf, topIdOf } from "@quorate/cib";
 import { BLOCKS_META, CONFIRMS_META, RECHECK_META, RETRY_META, isProbe } from "@quorate/executor";
 import { type Refusal, limitOf, usesOf } from "@quorate/interlock";
 import { operationDigest } from "@quorate/ocf";
@@ -218,11 +218,18 @@ function yieldsToRecovery({ resource, needs }: ListedCopy, draft: Draft): boolea
   const setOf = (id: string): string =>
     relationsOf(configuration).mandatory(topIdOf(configuration, id));
   const unclean = unrestricted.state.nodes.filter((node) => node.unclean).map(({ name }) => name);
-  return unrestricted.state.resources.some(
+  const { resources } = unrestricted.state;
+  const homes = resources
+    .filter(({ configId }) => configId === configuredId(resource))
+    .flatMap(({ runningOn }) => runningOn);
+  // An instance of a clone on another node recovers by itself
+  const concerns = (id: string, node: string): boolean =>
+    homes.includes(node) || isSingle(configuration, topIdOf(configuration, id));
+  return resources.some(
     ({ configId, failed, managed, runningOn }) =>
       managed &&
       configId !== configuredId(resource) &&
-      runningOn.some((node) => failed || unclean.includes(node)) &&
+      runningOn.some((node) => (failed || unclean.includes(node)) && concerns(configId, node)) &&
       setOf(configId) === setOf(resource),
   );
 }
