@@ -237,3 +237,4 @@ export { touchedPart } from "./check/touched-part.ts";
 export { replacesDocument } from "./operation.ts";
 export { agentPairId, isAgentPair } from "./agent-pairs.ts";
 export { XML_TEXT } from "./xml/xml-text-format.ts";
+export { providersOf } from "./constraints/providers.ts";

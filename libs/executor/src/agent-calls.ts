@@ -7,6 +7,7 @@
 import { OCF_EXIT } from "@quorate/ocf";
 import type { RunOutcome } from "./effect.ts";
 import { conditionsOf, failedStopRule } from "./failed-stops.ts";
+import { isFailure } from "./failure.ts";
 import {
   cannotCall,
   hasSucceeded,
@@ -22,6 +23,8 @@ import {
   CRASHED_META,
   HOLDER_META,
   RECHECK_META,
+  UNPROVIDED_META,
+  WITHOUT_PROVIDER,
   hasHolder,
   isRecheck,
 } from "./marks.ts";
@@ -44,7 +47,7 @@ interface Answer {
 
 export function* agentCalls(operation: Operation, held: Held): AgentCalls {
   if (operation.agent.class === "stonith") return { outcome: yield operation, held };
-  if (isProbe(operation)) return yield* probe(operation, held);
+  if (isProbe(operation)) return yield* probeOrAssumeAbsent(operation, held);
   if (operation.task === "stop") {
     const stopped = yield* stopOrFindAbsent(operation, held);
     // The ledger ends the holder too
@@ -67,6 +70,18 @@ export function singleCall(operation: Operation, [running]: Held): Operation {
   const own = Object.entries(operation.parameters).filter(([name]) => names.includes(name));
   const parameters = { ...running.parameters, ...Object.fromEntries(own) };
   return under(operation, { agent: running.agent, parameters });
+}
+
+/** A timeout proves nothing, and "failed as promoted" shows a copy. */
+function* probeOrAssumeAbsent(operation: Operation, before: Held): AgentCalls {
+  const probed = yield* probe(operation, before);
+  const { outcome } = probed;
+  if (!(UNPROVIDED_META in operation.meta) || before.length > 0) return probed;
+  const hasFailed = outcome.status === "done" && isFailure({ operation, ...outcome });
+  if (!hasFailed || outcome.rc === OCF_EXIT.promotedFailed) return probed;
+  const text = `${WITHOUT_PROVIDER}; the agent exited with ${outcome.rc}`;
+  const exitReason = withReason(text, outcome);
+  return { outcome: { status: "done", rc: OCF_EXIT.notRunning, exitReason }, held: [] };
 }
 
 /**

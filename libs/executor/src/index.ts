@@ -48,6 +48,8 @@ export {
   HOLDER_META,
   RECHECK_META,
   RETRY_META,
+  UNPROVIDED_META,
+  WITHOUT_PROVIDER,
   hasHolder,
   isRecheck,
 } from "./marks.ts";

@@ -13,6 +13,10 @@ export const RECHECK_META = "quorate_recheck";
 export const CONFIRMS_META = "quorate_confirms";
 /** On the probe of a holder: a monitor under the copy's own definition has found it not running. */
 export const CRASHED_META = "quorate_crashed";
+/** On a probe: a provider seems to be stopped on this node, so a failure means "not running". */
+export const UNPROVIDED_META = "quorate_unprovided";
+/** Begins the exit reason of such a probe. Histories store it, so it must not be reworded. */
+export const WITHOUT_PROVIDER = "assumed stopped, because a resource that it needs is stopped";
 /**
  * On a stop: the conditions under which its failure fences no node, each a `Blocking`, separated by
  * spaces. The log has only the one that has decided.
@@ -37,6 +41,7 @@ const MARKS: ReadonlySet<string> = new Set([
   RECHECK_META,
   CONFIRMS_META,
   CRASHED_META,
+  UNPROVIDED_META,
   BLOCKS_META,
   RETRY_META,
   AS_RUNNING_META,

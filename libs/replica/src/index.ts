@@ -185,3 +185,10 @@ export { hasOtherUuid, lastDisk } from "./state/last-disks.ts";
 export { holderDefinition } from "./state/holder-definitions.ts";
 export type { DoubtfulCopy, Rechecks } from "./state/ledger-notes.ts";
 export { forgetMachines } from "./state/node-machines.ts";
+export {
+  isKnownStopped,
+  isProbeOutdated,
+  outdatedProbes,
+  providersAt,
+} from "./state/missing-providers.ts";
+export { isUnusedInBoot } from "./state/used-copies.ts";

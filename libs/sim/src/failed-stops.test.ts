@@ -152,13 +152,22 @@ describe("a copy that only a failed probe suggests", () => {
     { name: "a crash", act: (site) => site.node("n1").agents.lose("db"), offs: ["n3"] },
     { name: "a node's loss", act: (site) => site.node("n1").powerOff(), offs: ["n1", "n3"] },
   ])("is stopped again after $name, and its node is then fenced", ({ act, offs }) => {
-    const site = withBrokenSpares(["n3"], settled({ nodes: 5, ...ON_DISK }));
+    const site = settled({ nodes: 5, ...ON_DISK });
+    // Otherwise the stopped disk would explain the failed probe
+    for (const value of ["true", "false"])
+      after(site, () => site.attribute("n3", "maintenance", value), 3_000);
+    withBrokenSpares(["n3"], site);
     site.node("n3").agents.active.add("db");
     act(site);
     const hasRestarted = () => site.changes(0).some((one) => one.startsWith("start db"));
     site.need("the start", hasRestarted);
     expect([site.offs.toSorted(), site.on("db")]).toEqual([offs, []]);
     expect(fenceReasons(site).join()).toMatch(/n3 is unclean: .*stop of db/);
+  });
+
+  test("is fenced at once below feature level 10, and the event names the stop", () => {
+    const site = withBrokenSpares(["n3"], settled({ world: { foundingLevel: 9 } }));
+    expect(fenceReasons(site)).toEqual(["n3 is unclean: the stop of db has failed there"]);
   });
 
   test("costs no node if the second stop succeeds", () => {

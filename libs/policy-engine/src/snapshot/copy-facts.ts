@@ -64,7 +64,7 @@ function listed(source: CopySource, copy: Copy, isDisputed: boolean): ListedCopy
     const seemsStopped = history === null ? isUnconfirmed(copy) : !mayBeActive(history);
     return { ...copy, needs: "probe", ...(seemsStopped && { assumed: "active" }) };
   }
-  if (copy.isOutdated) return { ...copy, needs: "probe" };
+  if (copy.isOutdated || copy.state === "provided") return { ...copy, needs: "probe" };
   const isCorrectable = condition === "member" && copy.doubt?.correctable !== undefined;
   return isCorrectable || copy.crashedAs !== undefined ? copy : null;
 }

@@ -1,11 +1,12 @@
 /** Raises the cluster's feature level (see libs/core/src/feature-level.ts). */
-import { DISK_LEVEL, DOCUMENTS_LEVEL, INTERLOCK_LEVEL } from "@quorate/core";
+import { DISK_LEVEL, DOCUMENTS_LEVEL, FAILED_STOP_LEVEL, INTERLOCK_LEVEL } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { noteEarlierDevices } from "../state/earlier-devices.ts";
 import { draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
 import { seedDeletions } from "../state/seed-deletions.ts";
 import { seedLedger } from "../state/seed-ledger.ts";
+import { noteEarlierUses } from "../state/used-copies.ts";
 
 /**
  * The id of the request that sets a new cluster's feature level. All leaders use the same id, so
@@ -21,6 +22,8 @@ export function applyFeatureLevel(replica: Replica, command: RaiseLevel): Applie
   const hadOwnLedger = replica.featureLevel < INTERLOCK_LEVEL;
   const beginsToCountDisks = replica.featureLevel < DISK_LEVEL && level >= DISK_LEVEL;
   if (beginsToCountDisks && requestId !== FIRST_LEVEL_REQUEST) noteEarlierDevices(replica);
+  if (replica.featureLevel < FAILED_STOP_LEVEL && level >= FAILED_STOP_LEVEL)
+    noteEarlierUses(replica);
   replica.featureLevel = level;
   // The ledgers of the processes may differ, so all begin anew from the replicated state
   if (hadOwnLedger && level >= INTERLOCK_LEVEL) {

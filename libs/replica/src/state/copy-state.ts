@@ -11,6 +11,7 @@ import { crashOf, crashedCopies } from "./crashed-copies.ts";
 import { doubtfulCopy, hasInconclusiveProbe } from "./doubtful-copies.ts";
 import { holderDefinition } from "./holder-definitions.ts";
 import type { CrashedCopy, DoubtfulCopy, Place } from "./ledger-notes.ts";
+import { isProbeOutdated, outdatedProbes } from "./missing-providers.ts";
 import { needsRecheck } from "./rechecks.ts";
 import type { Replica } from "./replica.ts";
 import { isActive, lastCallOf } from "./resource-activity.ts";
@@ -28,7 +29,7 @@ export interface CopyRule {
 }
 
 export type CopyState =
-  | ("absent" | "active" | "crashed" | "unverified")
+  | ("absent" | "active" | "crashed" | "unverified" | "provided")
   | (
       | "failedProbe"
       | "failedRecheck"
@@ -43,8 +44,8 @@ export type CopyState =
 
 /**
  * Invariants:
- * - `doubt` is set from a failure until an operation succeeds. No state up to `unverified` has one.
- * - `crashedAs` is set in `crashed`, and may be set in each later state but `unverified`.
+ * - `doubt` is set from a failure until an operation succeeds. No state up to `provided` has one.
+ * - `crashedAs` is set in `crashed`, and may be set in each state after `provided`.
  * - An outdated copy is neither `absent` nor `active`.
  * - An unconfirmed copy is a holder on a member.
  */
@@ -70,6 +71,7 @@ export const COPY_RULES: Readonly<Record<CopyState, CopyRule>> = {
   active: rule("its last operation shows it", "yes", "yes", null),
   crashed: rule("a monitor has found it not running", "yes", "no", "stop"),
   unverified: rule("a probe is due", "as last known", "unknown", "probe"),
+  provided: rule("it was probed without a provider that may run now", "no", "no", "probe"),
   failedProbe: possible("its probe has failed", "stop"),
   failedRecheck: possible("the same after a maintenance, without a holder", "stop"),
   rejected: possible("the agent rejects a new definition", "stop"),
@@ -108,6 +110,7 @@ export function copyAt(source: CopySource, { resource, node }: Place): Copy {
     if (crashedAs !== undefined) return "crashed";
     if (history === null) return "absent";
     if (isOutdated || isUnverified(history)) return "unverified";
+    if (isProbeOutdated(source, place)) return "provided";
     return isActive(history) ? "active" : "absent";
   };
   return {
@@ -124,7 +127,7 @@ export function copyAt(source: CopySource, { resource, node }: Place): Copy {
 export function notedPlaces(source: CopySource): readonly Place[] {
   const { doubtful, inconclusive } = source.notes;
   const noted = [...doubtful.values(), ...inconclusive.values(), ...crashedCopies(source)];
-  return [...noted, ...outdatedPlaces(source)];
+  return [...noted, ...outdatedPlaces(source), ...outdatedProbes(source)];
 }
 
 /** True for a holder whose probes prove nothing, and whose stop would fail in the same way. */

@@ -84,6 +84,12 @@ export interface LastRoles {
   readonly primaryNode?: NodeName;
 }
 
+/** See used-copies.ts. */
+export interface UsedInBoot {
+  readonly bootId: BootId | null;
+  readonly primitives: Set<ResourceId>;
+}
+
 export interface LedgerNotes {
   formerOrders: readonly FormerOrder[];
   readonly rechecks: Rechecks;
@@ -110,6 +116,7 @@ export interface LedgerNotes {
   readonly rebooted: Set<NodeName>;
   /** The primitives for whose failed stop a node was fenced, and that have not run since. */
   readonly fencedStops: Set<ResourceId>;
+  readonly used: Map<NodeName, UsedInBoot>;
 }
 
 type Entries<V> = readonly (readonly [string, V])[];
@@ -132,6 +139,7 @@ export interface StoredNotes {
   readonly lostCopies: Entries<NodeName>;
   readonly rebooted: readonly NodeName[];
   readonly fencedStops: readonly ResourceId[];
+  readonly used: Entries<{ readonly bootId: BootId | null; readonly ids: readonly ResourceId[] }>;
 }
 
 export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
@@ -154,6 +162,9 @@ export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
     lostCopies: new Map(stored.lostCopies),
     rebooted: new Set(stored.rebooted),
     fencedStops: new Set(stored.fencedStops),
+    used: new Map(
+      stored.used?.map(([node, { bootId, ids }]) => [node, { bootId, primitives: new Set(ids) }]),
+    ),
   };
 }
 
@@ -172,6 +183,7 @@ export function storedNotes({
   lostCopies,
   rebooted,
   fencedStops,
+  used,
 }: LedgerNotes): StoredNotes {
   return {
     formerOrders,
@@ -190,5 +202,9 @@ export function storedNotes({
     lostCopies: [...lostCopies],
     rebooted: [...rebooted],
     fencedStops: [...fencedStops],
+    used: Array.from(used, ([node, { bootId, primitives }]) => [
+      node,
+      { bootId, ids: [...primitives] },
+    ]),
   };
 }

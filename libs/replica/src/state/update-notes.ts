@@ -16,6 +16,7 @@ import { pruneLostCopies } from "./lost-copies.ts";
 import { updateRechecks } from "./rechecks.ts";
 import type { Replica } from "./replica.ts";
 import { noteFencedStops } from "./stop-conditions.ts";
+import { noteMaintenances, noteUse, pruneUses } from "./used-copies.ts";
 
 /** The commands that can end a holder without a result, or delete a primitive. */
 const PRUNING: ReadonlySet<Command["kind"]> = new Set([
@@ -34,6 +35,7 @@ export function updateNotes(replica: Replica, command: Command, before: Cib): vo
   replica.notes.formerOrders = formerOrdersAfter(replica, command, before);
   updateRechecks(replica, command, before);
   updateDepartures(replica, command, before);
+  noteMaintenances(replica, before);
   pruneEarlierDevices(replica, before);
   noteDissolvedClones(replica, before);
   if (command.kind === "results") {
@@ -61,6 +63,7 @@ export function updateNotes(replica: Replica, command: Command, before: Cib): vo
   pruneDefinitions(replica);
   pruneLastDisks(replica);
   pruneCrashes(replica);
+  pruneUses(replica);
   if ("atMs" in command) pruneLastRoles(replica, command.atMs);
 }
 
@@ -76,6 +79,7 @@ function noteResults(
     noteDoubt(replica, node, result);
     noteDefinition(replica, node, result);
     noteDisk(replica, node, result);
+    noteUse(replica, node, result);
     noteCrash(replica, source, result);
     noteRole(replica, node, result);
     noteMigration(replica, source, result);

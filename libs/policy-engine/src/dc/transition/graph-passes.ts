@@ -6,6 +6,7 @@ import type { Refusal } from "@quorate/interlock";
 import type { OperationAction } from "../../io/action-to-operation.ts";
 import type { DecisionInBrief } from "../../io/effects.ts";
 import { LedgerAbsence } from "../../resource-state/ledger-absence.ts";
+import type { Place } from "../../snapshot/facts.ts";
 import { asScheduled } from "../../snapshot/with-deleted.ts";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
 import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
@@ -18,6 +19,7 @@ import { type PendingNotifications, withoutLateNotices } from "./pending-notific
 import type { HeldPlan } from "../../planning/graph/hold-back.ts";
 import type { HolderProbes } from "./holder-probes.ts";
 import { withOperationMarks } from "./operation-marks.ts";
+import { withProviderMarks } from "./provider-marks.ts";
 import { withProbesFirst } from "./unverified-states.ts";
 
 export interface AdaptedPlan extends Reconciled {
@@ -32,6 +34,8 @@ export interface PassContext extends DiskContext {
   /** The operations in `open` that ended while the scheduler was running. */
   readonly ended: readonly OpenOperation[];
   readonly pendingNotifications: PendingNotifications;
+  /** The places that are probed because of a look's finding. */
+  readonly found?: readonly Place[];
 }
 
 /** The decision assumed that this operation was still running, so it must not be executed. */
@@ -93,7 +97,10 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     reason:
       "An executor must know whether the ledger has a holder, and a stop must not get its node " +
       "fenced if the copy's state says that it blocks.",
-    apply: (plan, { replica }) => ({ ...plan, graph: withOperationMarks(plan.graph, replica) }),
+    apply: (plan, { replica, found = [] }) => ({
+      ...plan,
+      graph: withProviderMarks(withOperationMarks(plan.graph, replica), replica, found),
+    }),
   },
   {
     name: "adopt running operations",

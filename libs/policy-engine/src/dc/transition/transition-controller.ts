@@ -17,7 +17,13 @@ import {
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { Refusal } from "@quorate/interlock";
 import type { Action, Graph } from "@quorate/transition";
-import { type Command, type Replica, configuredId, resourceIndex } from "@quorate/replica";
+import {
+  type Command,
+  type Replica,
+  configuredId,
+  outdatedProbes,
+  resourceIndex,
+} from "@quorate/replica";
 import type { DcEffect, DecisionCause, DecisionInBrief } from "../../io/effects.ts";
 import type { WorkInProgress } from "../../problems/awaited-work.ts";
 import { PlanSeries } from "./plan-series.ts";
@@ -281,6 +287,7 @@ export class TransitionController {
       open: [...this.#leftover, ...ended],
       ended,
       pendingNotifications: this.#pendingNotifications,
+      found: this.#looks.findings.places,
     });
     if ("outdatedBy" in plan)
       return ports.requestDecision(`${textOf(plan.outdatedBy.operation)} ended`);
@@ -465,7 +472,9 @@ export class TransitionController {
       requestDecision(why);
       this.abort(why, time);
     }
-    if (INTERIM_META in result.operation.meta) this.#decideAgain(`${what} ended`, time);
+    // The start of a provider makes the probes of its dependents due
+    const provides = result.operation.task === "start" && outdatedProbes(replica, node).length > 0;
+    if (provides || INTERIM_META in result.operation.meta) this.#decideAgain(`${what} ended`, time);
     // A failed notification changes nothing, and a new transition would only repeat it
     if (isFailure(result) && result.operation.task !== "notify") {
       requestDecision(`${what} failed`);

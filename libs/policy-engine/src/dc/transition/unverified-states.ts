@@ -6,7 +6,7 @@
  */
 import { attribute } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import { CONFIRMS_META, type OperationResult, isProbe } from "@quorate/executor";
+import { CONFIRMS_META, type OperationResult, WITHOUT_PROVIDER, isProbe } from "@quorate/executor";
 import { type Replica, historiesOf, historyOf, mayBeActive, nodeState } from "@quorate/replica";
 import { type Action, type ActionId, type Graph, withPredecessors } from "@quorate/transition";
 import { mandatorySets, tiedSets, topOf } from "../../resource-state/related-resources.ts";
@@ -17,10 +17,11 @@ const NOT_RUNNING = 7;
 /**
  * True for a probe after which the DC must decide again. Only an expected absence or a marked
  * confirmation leaves the plan valid: a probe that finds a copy also records its role and
- * parameters.
+ * parameters, and an assumed absence may need another probe.
  */
-export function outdatesPlan({ status, rc, operation }: OperationResult): boolean {
-  const isAbsent = rc === NOT_RUNNING && operation.targetRc === NOT_RUNNING;
+export function outdatesPlan({ status, rc, operation, exitReason }: OperationResult): boolean {
+  const isAssumed = exitReason.startsWith(WITHOUT_PROVIDER);
+  const isAbsent = rc === NOT_RUNNING && operation.targetRc === NOT_RUNNING && !isAssumed;
   const isConfirmed = rc === 0 && operation.meta[CONFIRMS_META] !== undefined;
   return status === "done" && isProbe(operation) && !isAbsent && !isConfirmed;
 }
