@@ -1,13 +1,26 @@
-/** Checks that docs/internals/interlock.md has the table of a copy's states as the code does. */
+/** Checks that docs/internals/interlock.md has the same tables as the code. */
 import { expect, test } from "vitest";
+import { FAILED_STOP_RULES } from "../../libs/executor/src/failed-stops.ts";
 import { COPY_RULES } from "../../libs/replica/src/state/copy-state.ts";
 import { readText } from "./project-files.ts";
 
+function expectTable(rows: readonly (readonly string[])[]): void {
+  const lines = rows.map((cells) => `| ${cells.join(" | ")} |\n`);
+  expect(readText("docs/internals/interlock.md")).toContain(`|---|\n${lines.join("")}\n`);
+}
+
 test("the interlock's page has every state of a copy, with its rules", () => {
-  const rows = Object.entries(COPY_RULES).map(([state, rule]) => {
-    const { about, counts, serves, resolvedBy, failedStop } = rule;
-    const cells = [`\`${state}\``, about, counts, serves, resolvedBy ?? "", failedStop];
-    return `| ${cells.join(" | ")} |\n`;
-  });
-  expect(readText("docs/internals/interlock.md")).toContain(`|---|\n${rows.join("")}\n`);
+  expectTable(
+    Object.entries(COPY_RULES).map(([state, { about, counts, serves, resolvedBy }]) => [
+      `\`${state}\``,
+      about,
+      counts,
+      serves,
+      resolvedBy ?? "",
+    ]),
+  );
+});
+
+test("the interlock's page has every rule for a failed stop", () => {
+  expectTable(FAILED_STOP_RULES.map(({ name, about, result }) => [`\`${name}\``, about, result]));
 });
