@@ -31,14 +31,18 @@ export function leftoverFailures({ cib }: Replica, primitives: ReadonlySet<strin
   return [...new Set(lines)];
 }
 
-/** A deleted resource whose stop has failed is stopped by hand, as its condition advises. */
-export function leftoverDeletions({ cib, deletions }: Replica): string[] {
-  const deleted = new Set(deletions.flatMap(({ primitives }) => primitives.map(({ id }) => id)));
+/**
+ * A resource whose stop has failed is stopped by hand, as its condition advises, if it is deleted
+ * or its start has failed under a mistyped definition. No call under that one can ever succeed.
+ */
+export function leftoverStops({ cib, deletions }: Replica, mistyped: readonly string[]): string[] {
+  const deleted = deletions.flatMap(({ primitives }) => primitives.map(({ id }) => id));
+  const hopeless = new Set([...deleted, ...mistyped]);
   const states = named(cib.root, "status").flatMap((status) => named(status, "node_state"));
-  return (deleted.size === 0 ? [] : states).flatMap((state) =>
+  return (hopeless.size === 0 ? [] : states).flatMap((state) =>
     descendants(state)
       .filter(({ attributes }) => attributes["operation"] === "stop")
-      .filter((stop) => deleted.has(failedPrimitive(stop)))
+      .filter((stop) => hopeless.has(failedPrimitive(stop)))
       .flatMap((stop) => {
         const [instance, node] = [
           stop.attributes["id"]!.replace(/_last_.*/, ""),

@@ -14,7 +14,7 @@ import { isShuttingDown } from "./cluster-steps.ts";
 import type { OutageJudge } from "./judge/outage-judge.ts";
 import { SiteJudge } from "./judge/site-judge.ts";
 import {
-  leftoverDeletions,
+  leftoverStops,
   leftoverDemotions,
   leftoverFailures,
   leftoverRejections,
@@ -322,7 +322,8 @@ export class SiteWorkload implements Workload {
     const lines = [...leftoverSettings(replica), ...leftoverFailures(replica, primitives)];
     lines.push(...this.#disks.leftovers(configurationOf(replica.cib.root)));
     if (isImpatient) {
-      lines.push(...new Set([...leftoverDeletions(replica), ...leftoverRejections(replica)]));
+      const stops = leftoverStops(replica, this.judge.startedMistyped);
+      lines.push(...new Set([...stops, ...leftoverRejections(replica)]));
       lines.push(...leftoverDemotions(replica, (id) => this.#isBrokenAndBlocking(id)));
     }
     return lines.filter((line) => this.#ownsNodes || !line.startsWith("node-start"));

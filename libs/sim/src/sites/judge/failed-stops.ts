@@ -2,7 +2,16 @@
  * Decides whether a failed stop justifies a fencing. It does only if the copy may really be active,
  * and another node needs it. Source: the table of failed stops in docs/internals/interlock.md.
  */
-import { CANNOT_RUN, type Call, RC, describe, isProbe, meaningOf, originalName } from "./call.ts";
+import {
+  CANNOT_RUN,
+  type Call,
+  RC,
+  TYPO,
+  describe,
+  isProbe,
+  meaningOf,
+  originalName,
+} from "./call.ts";
 import type { Copy } from "./copies.ts";
 import { RejectedDefinitions } from "./rejected-definitions.ts";
 import type { Rules } from "./rules.ts";
@@ -35,12 +44,16 @@ export class FailedStops {
   readonly #fatal = new Set<Copy>();
   /** When a node was fenced for each primitive's stop, unless that has run since. */
   readonly #fencedAtMs = new Map<string, number>();
+  /** The primitives whose start has failed under a mistyped definition, without a rejection. */
+  readonly mistyped: Set<string> = new Set();
 
   /** Call for every result that the cluster records, once `copy` shows it. */
   onEnd(call: Call, rc: number, copy: Copy): void {
     const { task, parameters, orderedAtMs } = call;
     this.#rejected.onEnd(call, rc);
     if (task === "notify") return;
+    if (task === "start" && parameters.includes(TYPO) && !CANNOT_RUN.has(rc))
+      this.mistyped.add(copy.primitive);
     const meaning = meaningOf(call, rc);
     const before = this.#evidence.get(copy);
     if (task === "stop" && rc === RC.ok) {

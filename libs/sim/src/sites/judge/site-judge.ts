@@ -152,6 +152,10 @@ export class SiteJudge {
     );
   }
 
+  get startedMistyped(): readonly string[] {
+    return [...this.#stops.mistyped];
+  }
+
   /** True if only the patrol can reveal the copy, and nothing keeps it from doing so. */
   isPatrolled(copy: Copy): boolean {
     const { isStray, isUnannounced, isHidden, failedTask } = copy;
