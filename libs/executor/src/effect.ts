@@ -120,6 +120,8 @@ export type ExecutorEffect =
       readonly pid: number | null;
       readonly startTime: string | null;
     }
+  /** Kills the looks of earlier executor processes. They have no record, and share `session`. */
+  | { readonly kind: "reapLooks"; readonly session: SessionId }
   | { readonly kind: "report"; readonly to: NodeName; readonly report: ExecutorReport }
   /**
    * Publishes a result to subscribers on this node. Emitted for every result, including unchanged

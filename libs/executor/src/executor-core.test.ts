@@ -191,6 +191,7 @@ class Node {
       case "result":
       case "repeatEnd":
       case "unwatch":
+      case "reapLooks":
         return "";
       case "repeat":
         return `repeat(${effect.results.map(({ callId }) => callId).join(" ")})`;
@@ -783,6 +784,7 @@ describe("a restart of the executor", () => {
       stored: [...disk].map(([key, value]) => ({ key, value })),
     });
     expect(again.step({ kind: "restored" }, time)).toEqual([
+      { kind: "reapLooks", session: "looks-n1-b" },
       { kind: "reap", callId: 1, session: "s", operation, pid: 4242, startTime: "99" },
     ]);
   });

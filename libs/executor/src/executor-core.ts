@@ -220,6 +220,7 @@ class Core implements ExecutorCore {
       return;
     }
     this.#restoredAtMs = time.nowMs;
+    this.#effects.push({ kind: "reapLooks", session: this.#lookSession });
     for (const flight of this.#stored.flights) {
       this.#leftovers.set(flight.callId, flight);
       this.#queues.block(flight.operation.resource, flight.callId);
@@ -847,12 +848,16 @@ class Core implements ExecutorCore {
     this.#effects.push({
       kind: "spawn",
       callId,
-      session: this.#incarnation,
+      session: this.#lookSession,
       authority: this.#gate.record.authority,
       operation: { ...call, meta: { ...call.meta, [LOOK_META]: "true" } },
       active: this.#history.isStarted(resource),
     });
     return callId;
+  }
+
+  get #lookSession(): SessionId {
+    return `looks-${this.#node}-${this.#bootId}`;
   }
 
   /** A record of the run precedes its spawn, so that a crash cannot leave an untracked agent. */

@@ -47,6 +47,8 @@ export interface AgentPort {
   run(request: SpawnRequest, listener: AgentListener): RunningAgent;
   /** Kills any processes left by a previous executor incarnation, then calls `onGone`. */
   reap(request: ReapRequest, onGone: () => void): void;
+  /** Kills the agents that were run with this session, and does not wait for them. */
+  reapLooks(session: string): void;
 }
 
 export interface WatchListener {
@@ -244,6 +246,8 @@ export class ExecutorLoop {
         return this.#ports.agents.reap(effect, () =>
           this.#post({ kind: "gone", callId: effect.callId }),
         );
+      case "reapLooks":
+        return this.#ports.agents.reapLooks(effect.session);
       case "report":
         return this.#ports.report(effect.to, effect.report);
       case "result":

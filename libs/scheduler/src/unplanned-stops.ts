@@ -14,6 +14,8 @@ export interface UnplannedStop {
    * False if the resource or the node is in maintenance, or the resource is unmanaged or blocked.
    */
   readonly isManaged: boolean;
+  /** True if it is unmanaged only because a stopped node has a copy. */
+  readonly isStranded: boolean;
 }
 
 /** Takes the id that the resource's actions have, and may name another task. */
@@ -65,6 +67,8 @@ function unplannedStopsIn(cluster: Cluster): StopFinder {
       instances.find(({ runningOn }) => runningOn.length === 0) ??
       instances[0]!;
     const isManaged = !node.maintenance && resource.managed;
-    return { action: unplannedAction(cluster, { resource, node, task }), isManaged };
+    const isStranded =
+      !node.maintenance && resource.runningOn.some(({ stranded }) => stranded.includes(resource));
+    return { action: unplannedAction(cluster, { resource, node, task }), isManaged, isStranded };
   };
 }

@@ -120,3 +120,16 @@ test("a leave probes only the unmanaged resources, once, and only on that node",
   const probes = site.calls.filter(({ intervalMs }) => intervalMs === 0);
   expect(probes.map(({ resource, node }) => `${resource}@${node}`)).toEqual(["db@n3"]);
 });
+
+test("the former holder gets its stop although the copy is left on a stopped node", () => {
+  const site = running();
+  ofResource(site, true);
+  site.run(2_000);
+  move(site, "db");
+  site.attribute("n3", "shutdown", "1");
+  site.need("the leave", () => conditionOf(site) === "left");
+  const sinceMs = site.now;
+  ofResource(site, false);
+  site.run(5_000);
+  expect(site.changes(sinceMs).filter((one) => one.includes("db"))).toEqual(["stop db@n1"]);
+});

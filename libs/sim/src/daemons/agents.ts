@@ -93,6 +93,11 @@ export class Agents {
     this.#works.get(resource)?.onKill();
   }
 
+  killAll(keyPrefix: string): void {
+    for (const [resource, { key }] of this.#running)
+      if (key.startsWith(keyPrefix)) this.kill(resource, key);
+  }
+
   /** Simulates a crash of the resource. */
   lose(resource: string): void {
     this.active.delete(resource);

@@ -157,6 +157,7 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
       };
       return { kill, mayBeLeft: () => false };
     },
+    reapLooks: (session) => agents.killAll(`${session}/`),
     /** Kills an agent that a previous executor process left running. */
     reap({ operation, session, callId }, onGone) {
       world.workload?.onInterrupted(node.name, operation);

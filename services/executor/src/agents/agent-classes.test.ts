@@ -35,7 +35,7 @@ import type { AgentRunner } from "./agent-run.ts";
 import { awaitAgents } from "./wait-for-missing-agent.ts";
 import { createFenceDeviceRunner } from "./fence-device-agent.ts";
 import { type InitOptions, createInitRunners } from "./init-agent.ts";
-import { reap, runMarker } from "./reap-leftover-agents.ts";
+import { findMarked, reapLooks, reap, runMarker } from "./reap-leftover-agents.ts";
 import { createOcfRunner } from "./ocf-agent.ts";
 import { redact } from "./redact.ts";
 
@@ -513,6 +513,23 @@ describe("processes left by a previous executor", () => {
     await reap({ ...effect, callId: 11 }, signal);
     expect(groupAlive(process.pid)).toBe(false);
     await process.result;
+  });
+
+  test("kills the looks of one session, and no other action", async () => {
+    const run = (session, action) =>
+      runProcess({
+        command: "/bin/sh",
+        args: ["-c", "sleep 60; :", action],
+        env: { PATH: "/usr/bin:/bin", ...runMarker({ session, callId: 1 }) },
+        timeoutMs: 60_000,
+      });
+    const [look, ...others] = [run("looks", "monitor"), run("looks", "x"), run("own", "monitor")];
+    for (const { pid } of [look, ...others])
+      await expect.poll(() => readFileSync(`/proc/${pid}/cmdline`, "utf8")).toContain("sleep");
+    reapLooks("looks", findMarked());
+    await look.result;
+    expect(others.map(({ pid }) => groupAlive(pid))).toEqual([true, true]);
+    for (const one of others) one.kill();
   });
 
   test("kills every run that shares the record", async () => {

@@ -12,7 +12,13 @@ import {
 } from "@quorate/executor";
 import { type Logger, processStartTime } from "@quorate/runtime";
 import type { AgentRunner } from "./agent-run.ts";
-import { type MarkedProcesses, findMarked, killUntilGone, reap } from "./reap-leftover-agents.ts";
+import {
+  type MarkedProcesses,
+  findMarked,
+  killUntilGone,
+  reap,
+  reapLooks,
+} from "./reap-leftover-agents.ts";
 
 export interface AgentPortOptions {
   readonly run: AgentRunner;
@@ -63,6 +69,7 @@ export function createAgentPort({ run: runAgent, log, end }: AgentPortOptions): 
       });
       return { kill: () => run.kill(), mayBeLeft: () => run.mayBeLeft?.() === true };
     },
+    reapLooks: (session) => reapLooks(session, (marked ??= findMarked())),
     reap(request, onGone) {
       logLeftover(log, request);
       whenGone(

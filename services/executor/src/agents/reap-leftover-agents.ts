@@ -65,6 +65,17 @@ export async function reap(
   await Promise.all(pids.map((pid) => killUntilGone(pid, signal)));
 }
 
+/** Kills the monitors of this session once. A daemon that one of them has started survives. */
+export function reapLooks(session: string, marked: MarkedProcesses): void {
+  const pids = [...marked].flatMap(([marker, own]) =>
+    marker.startsWith(`${MARKER}=${session}.`) ? own : [],
+  );
+  for (const pid of pids) {
+    const words = readProc(pid, "cmdline").split("\0");
+    if (words.includes("monitor") || words.includes("status")) killGroup(Number(pid));
+  }
+}
+
 /**
  * Kills a process group repeatedly until it is gone. A process in uninterruptible sleep survives
  * until its I/O completes.

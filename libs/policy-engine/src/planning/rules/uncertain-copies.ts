@@ -165,7 +165,8 @@ export function markRechecks({ actions }: Graph, { facts, unrestricted }: Draft)
   ]);
   const marks = rechecks.map(({ id, resource, node, targetRc }): Mark => {
     const stop = stopOf(resource, node);
-    const timeoutMs = stop?.isManaged === true ? stop.action.timeoutMs || TIMEOUT_DEFAULT_MS : 0;
+    const mayStop = stop !== null && (stop.isManaged || stop.isStranded);
+    const timeoutMs = mayStop ? stop.action.timeoutMs || TIMEOUT_DEFAULT_MS : 0;
     // Otherwise each copy that runs would cost a new decision
     const confirms = targetRc === 0 && !unsettled.has(configuredId(resource));
     return {
