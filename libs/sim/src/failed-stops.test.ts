@@ -97,6 +97,25 @@ describe("a resource that has never run", () => {
     expect([site.offs, site.on("way").length, faults(site)]).toEqual([[], 1, ""]);
   });
 
+  test("fences nobody if every action exits with 9, 'failed as promoted'", () => {
+    const site = withTypo({ monitor: 9, demote: 9, start: 9, stop: 9 });
+    after(site, () => site.cleanup("way"));
+    expect(site.offs).toEqual([]);
+  });
+
+  test("starts after a correction if it was created in maintenance", () => {
+    const site = settled();
+    const setMode = (isOn) =>
+      site.modify("crm_config", pairs("cluster_property_set", "opt", { "maintenance-mode": isOn }));
+    after(site, () => setMode(true), 2_000);
+    site.exitCode = ({ resource, parameters }) =>
+      resource === "way" && parameters.size === "0" ? 1 : null;
+    site.modify("resources", primitive("way"));
+    after(site, () => setMode(false));
+    setSize(site, "way", 1);
+    expect([site.offs, site.on("way").length]).toEqual([[], 1]);
+  });
+
   test("starts nowhere else if its failed start has left it running", () => {
     const site = withTypo({ start: 1, stop: 1 });
     const { node } = site.calls.find(({ task }) => task === "start");

@@ -24,7 +24,8 @@ export function stopConditions(source: CopySource, place: Place): readonly Block
   if (source.featureLevel < FAILED_STOP_LEVEL) return rejectedOrRechecked;
   const start = doubt?.followsStart ?? lastStart(source, place);
   // The notes may lack what has run before an upgrade, so the copy's own history must agree
-  const isUnseen = (doubt ?? start) !== undefined && holderDefinition(source, place) === undefined;
+  const hasFailed = (doubt ?? start) !== undefined || hasFailedDemotion(source, place);
+  const isUnseen = hasFailed && holderDefinition(source, place) === undefined;
   if (!isUnseen) return rejectedOrRechecked;
   const found: Partial<Record<Blocking, boolean>> = {
     "never-ran": !hasRun(source, place.resource),
@@ -45,8 +46,7 @@ export function stopConditions(source: CopySource, place: Place): readonly Block
 export function isMereTypo(source: CopySource, place: Place): boolean {
   const doubt = doubtfulCopy(source, place);
   if (doubt === undefined || source.featureLevel < FAILED_STOP_LEVEL) return false;
-  if (!isOnlyProbed(doubt) || doubt.blocks === "always" || hasRun(source, place.resource))
-    return false;
+  if (!isOnlyProbed(doubt) || hasRun(source, place.resource)) return false;
   // A definition that works on another node is no typo
   return !callsElsewhere(source, place).some(
     (call) => Number(call["rc-code"]) === OCF_EXIT.notRunning && call["op-digest"] === doubt.digest,
@@ -89,6 +89,13 @@ function hasRun({ notes }: CopySource, resource: ResourceId): boolean {
 
 function isOnlyProbed({ isUnexpected, followsStart }: DoubtfulCopy): boolean {
   return isUnexpected && followsStart === undefined;
+}
+
+/** A probe that exits with 9 leaves no doubt, and is followed by a demotion. */
+function hasFailedDemotion({ cib }: CopySource, { resource, node }: Place): boolean {
+  const history = resourceHistory(cib, node, resource);
+  const { operation, "rc-code": rc } = (history && lastCallOf(history))?.attributes ?? {};
+  return operation === "demote" && Number(rc) !== OCF_EXIT.ok;
 }
 
 /** Says how the last call has failed, if it was a start. */
