@@ -62,7 +62,7 @@ function moveGroupToPausedNode(): void {
   const { world } = stage;
   const node = stage.followers.findLast(({ name }) => name !== "n1")!;
   stage.run(PROTECTED_MS);
-  node.pause({ lastsMs: 5_000, ...PAUSE });
+  node.pause({ lastsMs: 4_500, ...PAUSE });
   stage.run(200);
   new Operator(world, world.prng).moveGroupTo(node.name);
   stage.run(8_000);

@@ -3,9 +3,12 @@
  * searches for such seeds.
  */
 import { readFileSync } from "node:fs";
+import { LOWEST_LEVEL } from "@quorate/core";
 import { expect, test } from "vitest";
 import { RARE_MUTATIONS } from "../directed/rare-mutations.ts";
 import { runScenario } from "../scenario.ts";
+import { drawDiskSite } from "../sites/draw-disk-site.ts";
+import { drawCalmSite } from "../sites/draw-site.ts";
 import { scenarioFor } from "./find-mutation.ts";
 import { MUTATIONS } from "./mutation.ts";
 
@@ -14,6 +17,7 @@ const FOUND = [
   {
     mutation: "stale-term-obeyed",
     seed: 2,
+    timingSeed: 3,
     want: /^invariant 4: .* claimed is term \d+ view/,
   },
   {
@@ -62,7 +66,7 @@ const FOUND = [
   {
     mutation: "engine-loses-input",
     seed: 9,
-    timingSeed: 1,
+    timingSeed: 4,
     want: /^invariant 7: no convergence: .* runs on 0 nodes/,
   },
   { mutation: "executor-answers-early", seed: 1, want: /^invariant 4: n\d answers a claim for/ },
@@ -199,7 +203,7 @@ const FOUND = [
   {
     mutation: "sbd-uncommitted-notice-counts",
     seed: 2264,
-    timingSeed: 2,
+    timingSeed: 3,
     want: /^invariant 3: .* but it still runs/,
   },
   {
@@ -246,32 +250,62 @@ const FOUND = [
   { mutation: "distrust-not-stored", seed: 3, want: /^invariant 3: .* but it still runs/ },
   {
     mutation: "unprobed-is-stopped",
-    ...stored("cleanup-of-slow-primary"),
-    seed: 1,
+    ...withoutLooks(1, stored("cleanup-of-slow-primary").site),
     want: /^site: one promotion too many/,
   },
-  { mutation: "stops-before-probes", seed: 99, want: /^site: harmless commands caused/ },
-  { mutation: "rejoin-not-probed", seed: 402, want: /: colocation: db3 is started on/ },
+  { mutation: "stops-before-probes", ...withoutLooks(99), want: /^site: harmless commands caused/ },
+  { mutation: "rejoin-not-probed", ...withoutLooks(402), want: /: colocation: db3 is started on/ },
   { mutation: "cleanup-erases-state", seed: 37, want: /^site: one copy too many/ },
   { mutation: "deletion-unordered", seed: 4, want: /^site: under a user/ },
   { mutation: "grants-ignored", seed: 45, want: /^site: one copy too many/ },
   { mutation: "copies-unchecked", seed: 1, want: /^site: one (copy|promotion) too many/ },
   { mutation: "users-unchecked", seed: 4, want: /^site: under a user/ },
-  { mutation: "disks-unchecked", seed: 22, want: /^site: a disk is mounted twice/ },
+  {
+    mutation: "disks-unchecked",
+    ...withoutLooks(22, drawDiskSite(22)),
+    want: /^site: a disk is mounted twice/,
+  },
   { mutation: "definitions-forgotten", seed: 19, want: /^site: under a user/ },
-  { mutation: "maintenance-not-probed", seed: 23, want: /^site: one copy too many/ },
+  { mutation: "maintenance-not-probed", ...withoutLooks(23), want: /^site: one copy too many/ },
   { mutation: "former-holder-not-stopped", seed: 29, want: /before the stop of its former holder/ },
-  { mutation: "spare-stop-fences", seed: 142, want: /^site: a healthy node .*, a spare$/ },
-  { mutation: "possible-copy-wins", seed: 42, want: /^site: the end of a maintenance caused/ },
+  {
+    mutation: "spare-stop-fences",
+    ...withoutLooks(142),
+    want: /^site: a healthy node .*, a spare$/,
+  },
+  {
+    mutation: "possible-copy-wins",
+    ...withoutLooks(42),
+    want: /^site: the end of a maintenance caused/,
+  },
   { mutation: "stopped-node-fenced", seed: 37, want: /^site: a healthy node is switched off/ },
-  { mutation: "typo-fences", seed: 67, want: /^site: a healthy node .* after the rejected stop/ },
+  {
+    mutation: "typo-fences",
+    ...withoutLooks(67),
+    want: /^site: a healthy node .* after the rejected stop/,
+  },
   { mutation: "untying-forgotten", seed: 53, want: /^site: under a former user/ },
   {
     mutation: "crash-forgotten",
     ...stored("crash-under-ordered-user"),
     want: /^health: .* but nothing holds it on/,
   },
+  { mutation: "no-look", seed: 18, want: /^site: one copy too many/ },
+  { mutation: "never-ran-fences", seed: 71, want: /^site: a healthy node .* has never run/ },
+  { mutation: "rejected-start-fences", seed: 7, want: /^site: a healthy node .* was rejected/ },
+  { mutation: "failed-probe-fences", seed: 144, want: /^site: a healthy node .* runs elsewhere/ },
+  {
+    mutation: "former-definition-fences",
+    seed: 158,
+    want: /^site: a healthy .* former definition/,
+  },
+  { mutation: "fenced-before-fences", seed: 15, want: /^site: a healthy node .* a node already/ },
 ] as const;
+
+/** At the current level, a look or a rule for failed stops would make the mutation harmless. */
+function withoutLooks(seed: number, site = drawCalmSite(seed)) {
+  return { seed, site: { ...site, featureLevel: LOWEST_LEVEL } };
+}
 
 /** Reads a seed and its site, for a bug that few drawn sites expose. */
 function stored(name: string) {
