@@ -160,6 +160,14 @@ describe("a copy that only a failed probe suggests", () => {
     expect(faults(site)).toMatch(/warning: .*quorate resource cleanup db --node n3/);
   });
 
+  test("nor if that probe says 'not configured'", () => {
+    const site = settled();
+    site.exitCode = ({ resource, node, task }) =>
+      resource === "db" && node === "n3" ? (task === "monitor" ? 6 : 1) : null;
+    after(site, () => site.cleanup("db"));
+    expect([site.offs, site.changes(0), site.on("db")]).toEqual([[], [], ["n1"]]);
+  });
+
   test("nor while the resource is disabled", () => {
     const site = withBrokenSpares();
     after(site, () => site.meta("db", { "target-role": "Stopped" }));

@@ -5,7 +5,7 @@
 import type { XmlElement } from "@quorate/cib";
 import { FAILED_STOP_LEVEL, type NodeName, type ResourceId } from "@quorate/core";
 import { type Blocking, isRejection } from "@quorate/executor";
-import { OCF_EXIT } from "@quorate/ocf";
+import { OCF_EXIT, meansActive } from "@quorate/ocf";
 import type { CopySource } from "./copy-state.ts";
 import { doubtfulCopy } from "./doubtful-copies.ts";
 import { holderDefinition } from "./holder-definitions.ts";
@@ -22,15 +22,19 @@ export function stopConditions(source: CopySource, place: Place): readonly Block
   const doubt = doubtfulCopy(source, place);
   const rejectedOrRechecked = doubt?.blocks == null ? [] : [doubt.blocks];
   if (source.featureLevel < FAILED_STOP_LEVEL) return rejectedOrRechecked;
-  const start = doubt?.followsStart ?? lastStart(source, place);
+  const last = lastFailure(source, place);
+  const lastStart = last?.isRejected === true ? "rejected" : "failed";
+  const start = doubt?.followsStart ?? (last?.task === "start" ? lastStart : undefined);
+  // Neither a probe that rejects a proven definition leaves a doubt, nor one that exits with 9
+  const isRejectedProbe = doubt === undefined && last?.task === "monitor" && last.isRejected;
   // The notes may lack what has run before an upgrade, so the copy's own history must agree
-  const hasFailed = (doubt ?? start) !== undefined || hasFailedDemotion(source, place);
+  const hasFailed = (doubt ?? start) !== undefined || isRejectedProbe || last?.task === "demote";
   const isUnseen = hasFailed && holderDefinition(source, place) === undefined;
   if (!isUnseen) return rejectedOrRechecked;
   const found: Partial<Record<Blocking, boolean>> = {
     "never-ran": !hasRun(source, place.resource),
     "rejected-start": start === "rejected",
-    "failed-probe": doubt !== undefined && isOnlyProbed(doubt),
+    "failed-probe": doubt === undefined ? isRejectedProbe : isOnlyProbed(doubt),
     "fenced-before":
       source.notes.fencedStops.has(configuredId(place.resource)) ||
       (start !== undefined && callsElsewhere(source, place).some(mayCostNode)),
@@ -91,17 +95,15 @@ function isOnlyProbed({ isUnexpected, followsStart }: DoubtfulCopy): boolean {
   return isUnexpected && followsStart === undefined;
 }
 
-/** A probe that exits with 9 leaves no doubt, and is followed by a demotion. */
-function hasFailedDemotion({ cib }: CopySource, { resource, node }: Place): boolean {
+/** Returns the copy's last call if it has failed. A probe's "not running" is no failure. */
+function lastFailure(
+  { cib }: CopySource,
+  { resource, node }: Place,
+): { readonly task: string; readonly isRejected: boolean } | undefined {
   const history = resourceHistory(cib, node, resource);
-  const { operation, "rc-code": rc } = (history && lastCallOf(history))?.attributes ?? {};
-  return operation === "demote" && Number(rc) !== OCF_EXIT.ok;
-}
-
-/** Says how the last call has failed, if it was a start. */
-function lastStart({ cib }: CopySource, { resource, node }: Place): DoubtfulCopy["followsStart"] {
-  const history = resourceHistory(cib, node, resource);
-  const { operation, "rc-code": rc } = (history && lastCallOf(history))?.attributes ?? {};
-  if (operation !== "start" || Number(rc) === OCF_EXIT.ok) return undefined;
-  return isRejection(Number(rc)) ? "rejected" : "failed";
+  const { operation: task, "rc-code": code } = (history && lastCallOf(history))?.attributes ?? {};
+  const rc = Number(code);
+  const isAnswer = task === "monitor" && (rc === OCF_EXIT.notRunning || meansActive(rc));
+  if (task === undefined || rc === OCF_EXIT.ok || isAnswer) return undefined;
+  return { task, isRejected: isRejection(rc) };
 }

@@ -66,13 +66,24 @@ export function resultsForLog(
 ): readonly OperationResult[] {
   return results.map((reported) => {
     const holder = holderAt(replica, { resource: reported.operation.resource, node });
-    const result = withMarksApplied(reported, holder?.role === "promoted");
+    const isSpareRejection = holder === undefined && rejectsRunningResource(reported, replica);
+    const result = isSpareRejection
+      ? recoded(reported, OCF_EXIT.invalidParameter)
+      : withMarksApplied(reported, holder?.role === "promoted");
     const isKept = !isInconclusive(result) || holder === undefined;
     return isKept ? result : { ...result, status: "cancelled" };
   });
 }
 
 /** `isPromoted` is true if the ledger has a promoted holder on the result's node. */
+/** "Not configured" from a spare would stop the copy that runs, and so concerns only that spare. */
+function rejectsRunningResource({ operation, rc }: OperationResult, replica: Replica): boolean {
+  if (!isProbe(operation) || rc !== OCF_EXIT.notConfigured) return false;
+  return holdersOf(replica.ledger, operation.resource)
+    .flatMap((holder) => holderDefinition(replica, holder) ?? [])
+    .some((running) => isSameDefinition(running, operation));
+}
+
 function withMarksApplied(result: OperationResult, isPromoted: boolean): OperationResult {
   const { operation, rc } = result;
   if (!isFailure(result)) return result;

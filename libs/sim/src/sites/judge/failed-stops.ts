@@ -44,7 +44,7 @@ export class FailedStops {
   readonly #fatal = new Set<Copy>();
   /** When a node was fenced for each primitive's stop, unless that has run since. */
   readonly #fencedAtMs = new Map<string, number>();
-  /** The primitives whose start has failed under a mistyped definition, without a rejection. */
+  /** The primitives that may run under a mistyped definition, for all that the cluster knows. */
   readonly mistyped: Set<string> = new Set();
 
   /** Call for every result that the cluster records, once `copy` shows it. */
@@ -52,8 +52,8 @@ export class FailedStops {
     const { task, parameters, orderedAtMs } = call;
     this.#rejected.onEnd(call, rc);
     if (task === "notify") return;
-    if (task === "start" && parameters.includes(TYPO) && !CANNOT_RUN.has(rc))
-      this.mistyped.add(copy.primitive);
+    const mayRun = task === "demote" || (task === "start" && !CANNOT_RUN.has(rc));
+    if (mayRun && parameters.includes(TYPO)) this.mistyped.add(copy.primitive);
     const meaning = meaningOf(call, rc);
     const before = this.#evidence.get(copy);
     if (task === "stop" && rc === RC.ok) {
