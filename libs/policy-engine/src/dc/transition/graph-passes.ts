@@ -95,8 +95,8 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
   {
     name: "mark operations in doubt",
     reason:
-      "An executor must know whether the ledger has a holder, and a stop must not get its node " +
-      "fenced if the copy's state says that it blocks.",
+      "An executor must know whether the ledger has a holder, and a stop carries the " +
+      "conditions under which its failure fences no node.",
     apply: (plan, { replica, found = [] }) => ({
       ...plan,
       graph: withProviderMarks(withOperationMarks(plan.graph, replica), replica, found),

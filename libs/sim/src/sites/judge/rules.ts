@@ -118,7 +118,7 @@ function readPrimitive(path: readonly XmlElement[], isMaintenanceMode: boolean):
     place: parameters["path"] ?? "",
     identity: JSON.stringify([
       path.at(-1)!.attributes["type"],
-      Object.entries(parameters).toSorted(([a], [b]) => a.localeCompare(b)),
+      Object.entries(parameters).toSorted(([a], [b]) => (a < b ? -1 : 1)),
     ]),
     isMistyped: Object.values(parameters).some((value) => value.startsWith(TYPO)),
     isCloned: clone !== null,
