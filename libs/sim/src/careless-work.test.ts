@@ -229,6 +229,19 @@ describe("a disk is not stopped under a database that was started by hand", () =
 describe("a primary that was promoted by hand", () => {
   const PRIMARY = prefer("db-clone", "n1", 50, 'role="Promoted"');
 
+  test("is adopted after a cleanup of only its node", () => {
+    const site = settled(promotable("db"), "");
+    const [old] = site.on("db", "promoted");
+    const next = site.on("db").find((node) => node !== old);
+    site.node(old).agents.promoted.delete("db");
+    promoteByHand(site, next, "db");
+    site.cleanup("db", next);
+    site.attribute(next, "master-db", "10");
+    site.attribute(old, "master-db", "5");
+    site.run(20_000);
+    expect([site.on("db", "promoted"), site.changes(0)]).toEqual([[next], []]);
+  });
+
   test("while its clone was disabled gets no second one", () => {
     const site = settled(promotable("db"), PRIMARY);
     disable(site, "db-clone");

@@ -70,6 +70,7 @@ class Calls {
   readonly #probes: ReadonlyMap<string, Action>;
   readonly #stops: { has(place: Place): boolean };
   readonly #unexpected: { has(place: Place): boolean };
+  readonly #adoptable: { has(place: Place): boolean };
   readonly #promotable = new Set<ResourceId>();
   /** The top-level resources with an unexpected primary. */
   readonly #contested: ReadonlySet<ResourceId>;
@@ -81,7 +82,9 @@ class Calls {
       operations.filter(({ task }) => task === name);
     const topsOf = (actions: readonly Place[]): Set<ResourceId> =>
       new Set(actions.map(({ resource }) => topOf(draft.resources, resource)));
-    const unexpected = withTask("demote").filter((place) => isUnexpectedPrimary(draft, place));
+    const surprises = Map.groupBy(withTask("demote"), (place) => surpriseAt(draft, place));
+    const unexpected = surprises.get("monitor") ?? [];
+    const adoptable = [...unexpected, ...(surprises.get("probe") ?? [])];
     const probes = operations.filter(
       (action) => isProbe(action) && action.targetRc === OCF_EXIT.notRunning,
     );
@@ -90,12 +93,13 @@ class Calls {
     this.#probes = new Map(probes.map((probe) => [placeKey(probe), probe]));
     this.#stops = placesOf(withTask("stop"));
     this.#unexpected = placesOf(unexpected);
-    this.#contested = topsOf(unexpected);
+    this.#adoptable = placesOf(adoptable);
+    this.#contested = topsOf(adoptable);
   }
 
   /** True for the demotion of an instance that the cluster has not promoted. */
   isAdoptable(action: OperationAction): boolean {
-    return action.task === "demote" && this.#unexpected.has(action);
+    return action.task === "demote" && this.#adoptable.has(action);
   }
 
   /** A start adopts a copy on its node without harm, but would hide that copy's promotion. */
@@ -148,14 +152,16 @@ class Calls {
   }
 }
 
-/** True if the newest result is that of an unpromoted instance's monitor, and says "promoted". */
-function isUnexpectedPrimary({ cib }: Draft, { resource, node }: Place): boolean {
+/** Says whether the newest result is the "promoted" of a probe, or of a replica's monitor. */
+function surpriseAt({ cib }: Draft, { resource, node }: Place): "probe" | "monitor" | null {
   const newest = (resourceHistory(cib, node, resource)?.children ?? [])
     .map(({ attributes }) => attributes)
     .toSorted((a, b) => Number(b["call-id"]) - Number(a["call-id"]))[0];
-  if (newest === undefined || newest["interval"] === "0") return false;
+  if (newest === undefined) return null;
   const isPromoted = [OCF_EXIT.promoted, OCF_EXIT.promotedDegraded].some(
     (rc) => newest["rc-code"] === String(rc),
   );
-  return isPromoted && newest["transition-key"]?.split(":")[2] === String(OCF_EXIT.ok);
+  if (!isPromoted) return null;
+  if (newest["interval"] === "0") return "probe";
+  return newest["transition-key"]?.split(":")[2] === String(OCF_EXIT.ok) ? "monitor" : null;
 }

@@ -73,8 +73,11 @@ export class ReachableNodes {
   }
 
   /** Call when the disk of a machine that is off is exchanged. */
-  exchanged({ bootId }: Machine): void {
+  exchanged({ name, bootId }: Machine): void {
     this.#exchanged.add(bootId);
+    // The cluster may not have admitted the last boot, and then still knows the one before
+    for (const { engine } of this.#world.nodes.values())
+      this.#exchanged.add(engine?.replica.nodes.get(name)?.bootId ?? bootId);
   }
 
   /** Call before each step of the node's policy-engine. */
