@@ -97,6 +97,12 @@ export const EXPLANATIONS: readonly Explanation[] = [
     lines: [/only Pacemaker: the first call is delayed$/],
   },
   {
+    id: "no-waiting",
+    // Pacemaker starts it again at its next decision, which may come much later
+    scenarios: /^multiple-active-stop-only$/,
+    lines: [/^step 1: only \w+: (call a start on|resource a:|runs a on)/, /node1 a start 0 0 0$/],
+  },
+  {
     id: "action-limit",
     scenarios: /^node-action-limit$/,
     lines: [/only Pacemaker: 3 calls run at once$/, /only Quorate: 1 calls run at once$/],
@@ -182,6 +188,10 @@ export const EXPLANATIONS: readonly Explanation[] = [
       /^only Pacemaker: alert to all: resource node1 a (monitor 1000 7|stop 0 0) 0$/,
       /^only Pacemaker: alert to all: attribute node1 (fail-count|last-failure)-a#monitor_1000 /,
     ],
+  },
+  {
+    id: "looks",
+    lines: [new RegExp(`${META}quorate_look of call \\S+ monitor .*Pacemaker unset`)],
   },
   {
     id: "stop-parameters",
