@@ -13,6 +13,8 @@ export const RECHECK_META = "quorate_recheck";
 export const CONFIRMS_META = "quorate_confirms";
 /** On the probe of a holder: a monitor under the copy's own definition has found it not running. */
 export const CRASHED_META = "quorate_crashed";
+/** On a probe: the same definition runs on another node, so "not configured" is a local fault. */
+export const SPARE_META = "quorate_spare";
 /** On a probe: a provider seems to be stopped on this node, so a failure means "not running". */
 export const UNPROVIDED_META = "quorate_unprovided";
 /** Begins the exit reason of such a probe. Histories store it, so it must not be reworded. */
@@ -41,6 +43,7 @@ const MARKS: ReadonlySet<string> = new Set([
   RECHECK_META,
   CONFIRMS_META,
   CRASHED_META,
+  SPARE_META,
   UNPROVIDED_META,
   BLOCKS_META,
   RETRY_META,

@@ -190,5 +190,6 @@ export {
   isProbeOutdated,
   outdatedProbes,
   providersAt,
+  wasFoundActive,
 } from "./state/missing-providers.ts";
 export { isUnusedInBoot } from "./state/used-copies.ts";

@@ -165,7 +165,7 @@ describe("a copy that only a failed probe suggests", () => {
     site.exitCode = ({ resource, node, task }) =>
       resource === "db" && node === "n3" ? (task === "monitor" ? 6 : 1) : null;
     after(site, () => site.cleanup("db"));
-    expect([site.offs, site.changes(0), site.on("db")]).toEqual([[], [], ["n1"]]);
+    expect([site.offs, site.changes(0), site.on("db")]).toEqual([[], ["stop db@n3"], ["n1"]]);
   });
 
   test("nor while the resource is disabled", () => {

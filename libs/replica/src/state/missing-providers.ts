@@ -2,10 +2,18 @@
  * A probe that has failed for want of a provider is logged as "not running". That answer stands
  * only while a provider is down on the node. Source: docs/internals/interlock.md.
  */
-import { type Cib, type XmlElement, child, configurationOf, providersOf } from "@quorate/cib";
+import {
+  type Cib,
+  type XmlElement,
+  child,
+  configurationOf,
+  isSingle,
+  providersOf,
+  topIdOf,
+} from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import { WITHOUT_PROVIDER } from "@quorate/executor";
-import { OCF_EXIT } from "@quorate/ocf";
+import { OCF_EXIT, meansActive } from "@quorate/ocf";
 import type { Place } from "./ledger-notes.ts";
 import { needsRecheck } from "./rechecks.ts";
 import type { Replica } from "./replica.ts";
@@ -26,13 +34,25 @@ export function isKnownStopped(source: Source, place: Place): boolean {
   return history !== null && !isActive(history) && !lackedProvider(history);
 }
 
-/** True if the last call was such a probe, and no provider is known to be down any longer. */
+/** True if the last call was such a probe, and the providers no longer explain it. */
 export function isProbeOutdated(source: Source, place: Place): boolean {
   const history = resourceHistory(source.cib, place.node, place.resource);
   if (history === null || !lackedProvider(history)) return false;
-  return !providersAt(source.cib, place).some(
-    (provider) => isKnownStopped(source, provider) || hasFailedToStart(source, provider),
-  );
+  const providers = providersAt(source.cib, place);
+  if (providers.some((provider) => wasFoundActive(source, provider))) return true;
+  const isDown = (provider: Place): boolean =>
+    isKnownStopped(source, provider) || hasFailedToStart(source, provider);
+  // The removal of an order does not start the provider
+  return providers.length > 0 && !providers.some(isDown);
+}
+
+/** True if a probe has found this uncloned provider running. Its users may then run there too. */
+export function wasFoundActive({ cib }: Pick<Source, "cib">, { resource, node }: Place): boolean {
+  const history = resourceHistory(cib, node, resource);
+  const { operation, "rc-code": rc } = (history && lastCallOf(history))?.attributes ?? {};
+  if (operation !== "monitor" || !meansActive(Number(rc))) return false;
+  const configuration = configurationOf(cib.root);
+  return isSingle(configuration, topIdOf(configuration, resource));
 }
 
 /** Returns the places for which `isProbeOutdated` is true, on one node or on all. */

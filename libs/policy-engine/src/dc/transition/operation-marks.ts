@@ -4,7 +4,7 @@
  * an executor's history in the same way. Source: docs/internals/interlock.md.
  */
 import type { Cib } from "@quorate/cib";
-import type { NodeName } from "@quorate/core";
+import { FAILED_STOP_LEVEL, type NodeName } from "@quorate/core";
 import {
   BLOCKS_META,
   CRASHED_META,
@@ -13,6 +13,7 @@ import {
   type Interim,
   type OperationResult,
   RETRY_META,
+  SPARE_META,
   conditionsOf,
   failedStopRule,
   hasHolder,
@@ -38,7 +39,7 @@ import {
   stopConditions,
 } from "@quorate/replica";
 import type { Action, Graph } from "@quorate/transition";
-import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
+import { type OperationAction, isOperation, operationOf } from "../../io/action-to-operation.ts";
 
 export function withOperationMarks(graph: Graph, replica: Replica): Graph {
   const known = lastKnownCib(replica);
@@ -66,28 +67,30 @@ export function resultsForLog(
 ): readonly OperationResult[] {
   return results.map((reported) => {
     const holder = holderAt(replica, { resource: reported.operation.resource, node });
-    const isSpareRejection = holder === undefined && rejectsRunningResource(reported, replica);
-    const result = isSpareRejection
-      ? recoded(reported, OCF_EXIT.invalidParameter)
-      : withMarksApplied(reported, holder?.role === "promoted");
+    const result = withMarksApplied(reported, holder?.role === "promoted");
     const isKept = !isInconclusive(result) || holder === undefined;
     return isKept ? result : { ...result, status: "cancelled" };
   });
 }
 
 /** `isPromoted` is true if the ledger has a promoted holder on the result's node. */
-/** "Not configured" from a spare would stop the copy that runs, and so concerns only that spare. */
-function rejectsRunningResource({ operation, rc }: OperationResult, replica: Replica): boolean {
-  if (!isProbe(operation) || rc !== OCF_EXIT.notConfigured) return false;
-  return holdersOf(replica.ledger, operation.resource)
-    .flatMap((holder) => holderDefinition(replica, holder) ?? [])
-    .some((running) => isSameDefinition(running, operation));
+function runsElsewhere(probe: OperationAction, replica: Replica): boolean {
+  if (replica.featureLevel < FAILED_STOP_LEVEL) return false;
+  const running = holdersOf(replica.ledger, probe.resource).flatMap(
+    (holder) => holderDefinition(replica, holder) ?? [],
+  );
+  if (running.length === 0) return false;
+  const own = operationOf(probe, { transition: 0, session: "" });
+  return running.some((definition) => isSameDefinition(definition, own));
 }
 
 function withMarksApplied(result: OperationResult, isPromoted: boolean): OperationResult {
   const { operation, rc } = result;
   if (!isFailure(result)) return result;
   if (operation.task === "stop") return withStopRuleApplied(result);
+  // "Not configured" would stop the resource on all nodes, and 2 would hide a copy on this one
+  if (SPARE_META in operation.meta && rc === OCF_EXIT.notConfigured && !isRecheck(operation))
+    return recoded(result, OCF_EXIT.error);
   if (!isRecheck(operation) || rc === OCF_EXIT.promotedFailed) return result;
   // "Not configured" would stop the resource on all nodes
   if (isRejection(rc)) return recoded(result, OCF_EXIT.invalidParameter);
@@ -156,6 +159,7 @@ function marksOf(action: OperationAction, replica: Replica): Record<string, stri
   const isHeld = holdersOf(replica.ledger, action.resource).some(
     ({ resource, node }) => node === action.node && resource === action.resource,
   );
+  if (!isHeld && isProbe(action) && runsElsewhere(action, replica)) return { [SPARE_META]: "true" };
   if (!isHeld || isMereTypo(replica, action)) return null;
   // Its former definition may no longer be callable, which leaves no doubt after a crash
   const crash = isProbe(action) ? crashOf(replica, action) : undefined;

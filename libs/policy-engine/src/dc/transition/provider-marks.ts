@@ -12,6 +12,7 @@ import {
   isUnusedInBoot,
   lastKnownCib,
   providersAt,
+  wasFoundActive,
 } from "@quorate/replica";
 import { type Action, type Edge, type Graph, withEdges } from "@quorate/transition";
 import { isOperation } from "../../io/action-to-operation.ts";
@@ -37,6 +38,7 @@ export function withProviderMarks(graph: Graph, replica: Replica, found: readonl
     const providers = providersAt(source.cib, probe);
     if (!providers.some(mayBeStopped) || seen.has(probe) || !isUnusedInBoot(replica, probe))
       continue;
+    if (providers.some((provider) => wasFoundActive(source, provider))) continue;
     actions[probe.id] = { ...probe, meta: { ...probe.meta, [UNPROVIDED_META]: "true" } };
     if (!isProbeOutdated(source, probe)) continue;
     // Otherwise the probe would be repeated for as long as that of its provider takes

@@ -8,7 +8,8 @@ import {
   resourcesNamedBy,
 } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
-import { type Replica, nodeAttribute } from "@quorate/replica";
+import { limitOf } from "@quorate/interlock";
+import { type Replica, configuredId, holdersOf, nodeAttribute } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
 import { isAskedToLeave, isAtSystemShutdown } from "../../node-state/leave-request.ts";
@@ -16,9 +17,9 @@ import { mandatorySets, topOf } from "../../resource-state/related-resources.ts"
 import { failedResources, gainingResources } from "./recovered-resources.ts";
 
 /**
- * Returns a test for the first resource of a stack. It is true for a recovery, for a move that an
- * attribute such as `pingd` may have caused, and for the stops of a machine that shuts down. A start
- * that follows a client's change, as after `enable`, is none of these.
+ * Returns a test for the first resource of a stack. It is true for a recovery, for a primary too
+ * many, for a move that an attribute such as `pingd` may have caused, and for the stops of a machine
+ * that shuts down. A start that follows a client's change, as after `enable`, is none of these.
  */
 export function urgentStacks(
   graph: Graph,
@@ -44,7 +45,12 @@ export function urgentStacks(
   const leaving = graph.actions
     .filter(isOperation)
     .filter(isLowering)
-    .filter((action) => isAtSystemShutdown(cib, action.node) || isDrivenOff(action))
+    .filter(
+      (action) =>
+        isAtSystemShutdown(cib, action.node) ||
+        isDrivenOff(action) ||
+        hasExcessPrimary(action, replica),
+    )
     .map(({ resource }) => resource);
   const urgent = new Set(
     [...failedResources(graph, replica), ...gaining, ...leaving].map((id) =>
@@ -52,6 +58,13 @@ export function urgentStacks(
     ),
   );
   return (top) => urgent.has(setOf(top));
+}
+
+function hasExcessPrimary({ task, resource }: OperationAction, { cib, ledger }: Replica): boolean {
+  if (task !== "demote") return false;
+  const primaries = holdersOf(ledger, resource).filter(({ role }) => role === "promoted");
+  const { total } = limitOf(configurationOf(cib.root), configuredId(resource), "promoted");
+  return primaries.length > total;
 }
 
 /** Returns the resources whose location depends on a node attribute that is not built in. */
