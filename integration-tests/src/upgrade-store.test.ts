@@ -161,11 +161,15 @@ async function expectRefusal(node: string, reason: RegExp): Promise<void> {
   expect(await recordsOf(node)).toEqual(before);
 }
 
+/** Omits the parts of a snapshot that the power cut has interrupted. Every release deletes them. */
 async function recordsOf(node: string): Promise<string[]> {
+  const { snapshot } = await readRaftLog(sample.site, node);
+  const isUnfinished = (key: string): boolean =>
+    Number(/^raft\/snapshot\/(\d+)\//.exec(key)?.[1] ?? 0) > (snapshot?.index ?? 0);
   const store = openStore(join(sample.site.dir, node, "data", "policy-engine"));
-  const records = [...store.range("")].map(
-    ([key, value]) => `${key} ${Buffer.from(value).toString("hex")}`,
-  );
+  const records = [...store.range("")]
+    .filter(([key]) => !isUnfinished(key))
+    .map(([key, value]) => `${key} ${Buffer.from(value).toString("hex")}`);
   await store.close();
   expect(records).not.toEqual([]);
   return records;
