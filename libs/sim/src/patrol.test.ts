@@ -57,6 +57,14 @@ test("the remedy leaves one copy, and ends the condition", () => {
   expect([site.on("db").length, strays(site)]).toEqual([1, []]);
 });
 
+test.each([1, 2])("a probe that exits with %i does not end the condition, a cleanup does", (rc) => {
+  const site = withSecondCopy();
+  site.exitCode = ({ node, task }) => (node === "n2" && task === "monitor" ? rc : null);
+  expect(site.within(60_000, () => strays(site).length === 0)).toBe(false);
+  site.cleanup("db", "n2");
+  site.need("its end", () => strays(site).length === 0, 35_000);
+});
+
 test("a maintenance ends the condition", () => {
   const site = withSecondCopy();
   site.meta("db", { maintenance: true });

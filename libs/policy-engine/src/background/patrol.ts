@@ -12,10 +12,16 @@ import {
   type Operation,
 } from "@quorate/executor";
 import type { Finding } from "@quorate/health";
+import { OCF_EXIT } from "@quorate/ocf";
 import { maintenanceSettings, nodeAttribute, transientAttribute } from "@quorate/replica";
 import { OWN_PROBLEMS, readProblems } from "../problems/store-problems-in-attributes.ts";
-import { patrolProbesInSteps, patrolStatus, strayCopyFinding } from "../problems/stray-copies.ts";
-import { showsCopy } from "../resource-state/looks.ts";
+import {
+  lastCallId,
+  patrolProbesInSteps,
+  patrolStatus,
+  strayCopyFinding,
+} from "../problems/stray-copies.ts";
+import { meansCopy, showsCopy } from "../resource-state/looks.ts";
 import { PatrolSchedule, type PatrolTurn, ROUND_MS } from "./patrol-schedule.ts";
 import { PatrolWatches, type WatchAppearances } from "./patrol-watches.ts";
 import type { TaskContext } from "./task-context.ts";
@@ -33,11 +39,20 @@ export interface PatrolPorts {
 const REQUEST_COST_MS = 8;
 /** How long after a probe's timeout its answer may still arrive. */
 const ANSWER_GRACE_MS = 5_000;
+const ABSENT_CODES: readonly number[] = [OCF_EXIT.notRunning, OCF_EXIT.notInstalled];
 
 interface Reading {
   readonly configuration: XmlElement;
   readonly atMs: MonotonicMs;
   readonly probes: ReadonlyMap<ResourceId, Operation>;
+}
+
+interface FoundCopy {
+  /** Null if a previous process has found it. */
+  readonly rc: number | null;
+  /** The cluster's last call there at that time. A later one overrules the patrol. */
+  readonly callId: string;
+  finding: Finding;
 }
 
 interface Probe {
@@ -53,8 +68,7 @@ export class Patrol {
   readonly #schedule: PatrolSchedule;
   readonly #watches: PatrolWatches;
   readonly #running = new Set<Probe>();
-  /** The copies that were found. One that a previous process has found has no exit code. */
-  readonly #copies = new Map<ResourceId, { readonly rc: number | null; finding: Finding }>();
+  readonly #copies = new Map<ResourceId, FoundCopy>();
   #reading: Reading | null = null;
   #isReading = false;
   #wasStandby = false;
@@ -101,7 +115,7 @@ export class Patrol {
     const { node, engine } = this.#context;
     if (engine.replica.nodes.get(node)?.bootId !== engine.report?.bootId) return;
     for (const finding of readProblems(transientAttribute(engine.replica.cib, node, OWN_PROBLEMS)))
-      if (finding.kind === "stray-copy") this.#copies.set(finding.resource!, { rc: null, finding });
+      if (finding.kind === "stray-copy") this.#noteCopy(finding.resource!, null, finding);
   }
 
   #advance(): void {
@@ -135,7 +149,8 @@ export class Patrol {
     for (const [resource, copy] of this.#copies) {
       const probe = probes.get(resource);
       const status = patrolStatus(engine.replica, node, resource);
-      if (probe === undefined || status === "exempt") {
+      const isOverruled = lastCallId(engine.replica, node, resource) !== copy.callId;
+      if (probe === undefined || status === "exempt" || isOverruled) {
         this.#copies.delete(resource);
         continue;
       }
@@ -175,10 +190,16 @@ export class Patrol {
   #onAnswer(probe: Operation, { resource, rc }: LookAnswer): void {
     const { node, engine } = this.#context;
     const { replica } = engine;
-    if (rc === null) return;
+    // An error does not show that a copy has gone
+    if (rc === null || !(ABSENT_CODES.includes(rc) || meansCopy(rc))) return;
     if (!showsCopy(replica, node, probe, rc)) this.#copies.delete(resource);
     else if (patrolStatus(replica, node, resource) === "absent")
-      this.#copies.set(resource, { rc, finding: strayCopyFinding(replica, node, probe, rc) });
+      this.#noteCopy(resource, rc, strayCopyFinding(replica, node, probe, rc));
+  }
+
+  #noteCopy(resource: ResourceId, rc: number | null, finding: Finding): void {
+    const { node, engine } = this.#context;
+    this.#copies.set(resource, { rc, finding, callId: lastCallId(engine.replica, node, resource) });
   }
 
   /** Returns null while the configuration is being read. */

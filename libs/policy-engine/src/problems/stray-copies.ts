@@ -10,8 +10,10 @@ import {
   configuredId,
   copyAt,
   holdersOf,
+  lastCallOf,
   lastKnownCib,
   nodeAttribute,
+  resourceHistory,
 } from "@quorate/replica";
 import { readStateInSteps } from "@quorate/scheduler";
 import { probesForInSteps } from "../resource-state/looks.ts";
@@ -50,6 +52,12 @@ export function patrolStatus(
   const { state } = copyAt({ ...replica, cib: lastKnownCib(replica) }, { resource, node });
   if (state !== "absent") return "exempt";
   return holders.some(({ grant }) => grant !== undefined) ? "changing" : "absent";
+}
+
+/** Identifies the cluster's last call of the resource on the node. A cleanup's probe changes it. */
+export function lastCallId({ cib }: Replica, node: NodeName, resource: ResourceId): string {
+  const history = resourceHistory(cib, node, resource);
+  return (history && lastCallOf(history))?.attributes["call-id"] ?? "";
 }
 
 /** Returns the condition for a copy that the probe has found with this exit code. */

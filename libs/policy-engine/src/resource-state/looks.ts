@@ -1,24 +1,19 @@
 /** What the DC's looks and the patrol share. Source: docs/adr/0052-looks.md. */
-import { child, children, configurationOf, pathTo, readNvpairs } from "@quorate/cib";
-import type { NodeName, ResourceId, Steps, WallMs } from "@quorate/core";
+import { configurationOf } from "@quorate/cib";
+import type { NodeName, Steps, WallMs } from "@quorate/core";
 import { type Definition, type Operation, isSameDefinition } from "@quorate/executor";
 import { OCF_EXIT, meansActive } from "@quorate/ocf";
-import {
-  type Replica,
-  allHolders,
-  configuredId,
-  definitionCopier,
-  holderDefinition,
-} from "@quorate/replica";
+import { type Replica, allHolders, configuredId, holderDefinition } from "@quorate/replica";
 import { probesOnInSteps } from "@quorate/scheduler";
 import { operationOf } from "../io/action-to-operation.ts";
+import { configuredDefinition } from "./configured-definition.ts";
 
 /** The parameters whose number tells two resources apart. */
 const NUMBERED = /port|id$|lun|num|minor|index|instance/i;
 
 /**
- * Returns the probe of each resource that `resource-discovery` and `enable-startup-probes` permit on
- * the node. It reads the whole configuration. Each look needs a transition key of its own.
+ * Returns the probe of each resource that `resource-discovery` and `enable-startup-probes` permit
+ * on the node. It reads the whole configuration. Each look needs a transition key of its own.
  */
 export function* probesForInSteps(
   { cib }: Pick<Replica, "cib">,
@@ -39,9 +34,12 @@ export function showsCopy(
   probe: Definition & Pick<Operation, "resource">,
   rc: number | null,
 ): boolean {
-  if (rc === null) return false;
-  const isHeld = rc === OCF_EXIT.promotedFailed || rc === OCF_EXIT.possiblyRunning;
-  return (meansActive(rc) || isHeld) && !hasTwin(replica, node, probe);
+  return rc !== null && meansCopy(rc) && !hasTwin(replica, node, probe);
+}
+
+/** True if the agent reports an active copy, a failed primary, or a disk in use. */
+export function meansCopy(rc: number): boolean {
+  return meansActive(rc) || rc === OCF_EXIT.promotedFailed || rc === OCF_EXIT.possiblyRunning;
 }
 
 /** If no parameter names anything, an OCF agent may go by the resource's id, as Dummy does. */
@@ -51,10 +49,15 @@ function hasTwin(
   probe: Definition & Pick<Operation, "resource">,
 ): boolean {
   if (probe.agent.class === "ocf" && !Object.values(probe.parameters).some(mayBeName)) return false;
+  const configuration = configurationOf(replica.cib.root);
   return allHolders(replica.ledger)
     .filter((holder) => holder.node === node && holder.resource !== probe.resource)
+    // A copy that is still starting has no noted definition
     .flatMap(
-      (holder) => holderDefinition(replica, holder) ?? configured(replica, holder.resource) ?? [],
+      (holder) =>
+        holderDefinition(replica, holder) ??
+        configuredDefinition(configuration, configuredId(holder.resource)) ??
+        [],
     )
     .some((held) => isSameDefinition(identityOf(held), identityOf(probe)));
 }
@@ -62,21 +65,6 @@ function hasTwin(
 /** True if a parameter's value may name a device, address or service. */
 export function mayBeName(value: string): boolean {
   return !/^(\d*|true|false|yes|no|on|off)$/i.test(value);
-}
-
-/** Returns the definition of a copy that is still starting. Rules are ignored. */
-function configured({ cib }: Pick<Replica, "cib">, resource: ResourceId): Definition | undefined {
-  const configuration = configurationOf(cib.root);
-  const path = pathTo(child(configuration, "resources")!, configuredId(resource));
-  const [primitive, ...ancestors] = path?.toReversed() ?? [];
-  if (primitive === undefined) return undefined;
-  const definition = definitionCopier(configuration)(primitive, ancestors);
-  const sets = children(definition, "instance_attributes").toReversed();
-  const { class: standard = "", provider = null, type = "" } = definition.attributes;
-  return {
-    agent: { class: standard, provider, type },
-    parameters: Object.fromEntries(sets.flatMap((set) => [...readNvpairs(set)])),
-  };
 }
 
 /** Only an OCF agent has parameters. The other classes may all name one unit. */

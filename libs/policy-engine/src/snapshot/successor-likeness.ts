@@ -1,15 +1,9 @@
 /** Compares a configured primitive with a deleted one, whose new name it may be. */
-import {
-  type Cib,
-  type XmlElement,
-  child,
-  children,
-  configurationOf,
-  pathTo,
-  readNvpairs,
-} from "@quorate/cib";
+import { type Cib, type XmlElement, configurationOf } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
-import { type DeletedPrimitive, definitionCopier, elementOf } from "@quorate/replica";
+import type { Definition } from "@quorate/executor";
+import { type DeletedPrimitive, elementOf } from "@quorate/replica";
+import { configuredDefinition, definitionOf } from "../resource-state/configured-definition.ts";
 import { mayBeName } from "../resource-state/looks.ts";
 
 interface Identity {
@@ -41,29 +35,23 @@ export function sharesName(cib: Cib, id: ResourceId, deleted: DeletedPrimitive):
 }
 
 function deletedIdentity(deleted: DeletedPrimitive): Identity {
-  if (!DELETED.has(deleted)) DELETED.set(deleted, identityOf(elementOf(deleted.definition)));
+  if (!DELETED.has(deleted))
+    DELETED.set(deleted, identityOf(definitionOf(elementOf(deleted.definition))));
   return DELETED.get(deleted)!;
 }
 
 function configuredIdentity(configuration: XmlElement, id: ResourceId): Identity {
   const known = CONFIGURED.get(configuration) ?? new Map<ResourceId, Identity>();
   CONFIGURED.set(configuration, known);
-  if (!known.has(id)) {
-    const [primitive, ...ancestors] = pathTo(child(configuration, "resources")!, id)!.toReversed();
-    known.set(id, identityOf(definitionCopier(configuration)(primitive!, ancestors)));
-  }
+  if (!known.has(id)) known.set(id, identityOf(configuredDefinition(configuration, id)!));
   return known.get(id)!;
 }
 
-/** A copied definition lists its sets by precedence. Their rules are ignored. */
-function identityOf(definition: XmlElement): Identity {
-  const sets = children(definition, "instance_attributes").toReversed();
-  const values = new Map(sets.flatMap((set) => [...readNvpairs(set)]));
-  const names = [definition.attributes["type"] ?? "", ...values.values()];
+function identityOf({ agent, parameters }: Definition): Identity {
   return {
-    names: new Set(names.filter(mayBeName)),
-    agent: ["class", "provider", "type"].map((name) => definition.attributes[name] ?? "").join(":"),
-    parameters: [...values]
+    names: new Set([agent.type, ...Object.values(parameters)].filter(mayBeName)),
+    agent: [agent.class, agent.provider ?? "", agent.type].join(":"),
+    parameters: Object.entries(parameters)
       .map((pair) => JSON.stringify(pair))
       .sort()
       .join(),
