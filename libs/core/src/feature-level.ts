@@ -91,7 +91,7 @@ export const LOOK_LEVEL = 10;
 export const SHORT_CLAIM_LEVEL = 9;
 /** From this level on, snapshots have a format that release 0.8.0 refuses. */
 export const GUARDED_SNAPSHOTS_LEVEL = 10;
-/** From this level on, the whole table of failed stops applies, and a probe may lack its provider. */
+/** From this level on, all rules for failed stops and for probes without a provider apply. */
 export const FAILED_STOP_LEVEL = 10;
 /** From this level on, every node reads the mark `status-only` in the result of a device check. */
 export const STATUS_ONLY_LEVEL = 10;

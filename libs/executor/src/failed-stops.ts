@@ -8,7 +8,7 @@ import { BLOCKS_META, type Blocking } from "./marks.ts";
 import type { Operation } from "./types.ts";
 
 export interface FailedStopRule {
-  /** The condition, as `BLOCKS_META` names it. libs/replica/src/state/stop-conditions.ts finds it. */
+  /** The condition's name in `BLOCKS_META`. See libs/replica/src/state/stop-conditions.ts. */
   readonly name: Blocking;
   readonly about: string;
   /** True if the stop must also have exited with 2, 5 or 6. */

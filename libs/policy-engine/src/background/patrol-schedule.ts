@@ -65,7 +65,7 @@ export class PatrolSchedule {
     return !isUrgent && !this.#isOpen("round", nowMs);
   }
 
-  /** Begins a turn, which `end` must end. The turn of a resource that is not `wanted` is dropped. */
+  /** Begins a turn, which `end` must end. Skips the resources that are not `wanted`. */
   next(
     resources: { readonly all: () => Iterable<ResourceId>; wanted(resource: ResourceId): boolean },
     nowMs: MonotonicMs,

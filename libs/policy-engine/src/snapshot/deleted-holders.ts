@@ -35,8 +35,8 @@ export function isAwaited(replica: DeletionState, { primitives }: PendingDeletio
 
 /**
  * Maps each primitive that may be neither probed nor started to the holders of the first deletion
- * that it waits for. A successor that has been active must stay recoverable. A blocked stop may last
- * for days, so only similar successors wait for it.
+ * that it waits for. A successor that has been active must stay recoverable. A blocked stop may
+ * last for days, so only similar successors wait for it.
  */
 export function waitingSuccessors(
   replica: DeletionState,

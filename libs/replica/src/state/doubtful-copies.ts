@@ -30,8 +30,8 @@ const INCONCLUSIVE: ReadonlySet<number> = new Set([
 ]);
 
 /**
- * The doubt that a blocked stop implies if none is noted: most failed starts leave none, and a claim
- * may lack the result that has caused the mark.
+ * The doubt that a blocked stop implies if none is noted: most failed starts leave none, and a
+ * claim may lack the result that has caused the mark.
  */
 const DOUBTS_BY_RULE: Partial<Record<Blocking, Doubt>> = {
   always: { isUnexpected: true, blocks: "always" },

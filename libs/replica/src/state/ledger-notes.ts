@@ -18,7 +18,7 @@ export interface Rechecks {
   readonly primitives: Map<ResourceId, number>;
   /** All primitives are probed on these nodes. */
   readonly nodes: Map<NodeName, number>;
-  /** These primitives are probed on one node, which is leaving or lost. See departure-rechecks.ts. */
+  /** The primitives to probe on each node that is leaving or lost. See departure-rechecks.ts. */
   readonly departures: Map<NodeName, ReadonlyMap<ResourceId, number>>;
 }
 

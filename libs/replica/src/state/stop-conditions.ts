@@ -25,8 +25,9 @@ export function stopConditions(source: CopySource, place: Place): readonly Block
   const last = lastFailure(source, place);
   const lastStart = last?.isRejected === true ? "rejected" : "failed";
   const start = doubt?.followsStart ?? (last?.task === "start" ? lastStart : undefined);
-  // Neither a probe that rejects a proven definition leaves a doubt, nor one that exits with 9
+  // No doubt is noted if a probe rejects a definition that has run before
   const isRejectedProbe = doubt === undefined && last?.task === "monitor" && last.isRejected;
+  // Nor is one noted if a probe exits with 9, which a demotion follows.
   // The notes may lack what has run before an upgrade, so the copy's own history must agree
   const hasFailed = (doubt ?? start) !== undefined || isRejectedProbe || last?.task === "demote";
   const isUnseen = hasFailed && holderDefinition(source, place) === undefined;

@@ -1,6 +1,6 @@
 /**
  * Clients for the other services on this node: the membership service, which reports the reachable
- * peers, and the executor, which the policy-engine calls directly for the patrol, and without quorum.
+ * peers, and the executor, which the policy-engine calls for the patrol and without quorum.
  */
 import type { EngineInput, PatrolPorts, ProxyHeartbeats } from "@quorate/policy-engine";
 import { type NodeName, reasonOf } from "@quorate/core";

@@ -73,7 +73,7 @@ export function resultsForLog(
   });
 }
 
-/** `isPromoted` is true if the ledger has a promoted holder on the result's node. */
+/** True if another node runs the resource under the definition of this probe. */
 function runsElsewhere(probe: OperationAction, replica: Replica): boolean {
   if (replica.featureLevel < FAILED_STOP_LEVEL) return false;
   const running = holdersOf(replica.ledger, probe.resource).flatMap(
@@ -84,11 +84,12 @@ function runsElsewhere(probe: OperationAction, replica: Replica): boolean {
   return running.some((definition) => isSameDefinition(definition, own));
 }
 
+/** `isPromoted` is true if the ledger has a promoted holder on the result's node. */
 function withMarksApplied(result: OperationResult, isPromoted: boolean): OperationResult {
   const { operation, rc } = result;
   if (!isFailure(result)) return result;
   if (operation.task === "stop") return withStopRuleApplied(result);
-  // "Not configured" would stop the resource on all nodes, and 2 would hide a copy on this one
+  // Code 6 would stop the resource on all nodes, and code 2 would hide a copy on this one
   if (SPARE_META in operation.meta && rc === OCF_EXIT.notConfigured && !isRecheck(operation))
     return recoded(result, OCF_EXIT.error);
   if (!isRecheck(operation) || rc === OCF_EXIT.promotedFailed) return result;

@@ -17,9 +17,11 @@ import { mandatorySets, topOf } from "../../resource-state/related-resources.ts"
 import { failedResources, gainingResources } from "./recovered-resources.ts";
 
 /**
- * Returns a test for the first resource of a stack. It is true for a recovery, for a primary too
- * many, for a move that an attribute such as `pingd` may have caused, and for the stops of a machine
- * that shuts down. A start that follows a client's change, as after `enable`, is none of these.
+ * Returns a test for the first resource of a stack. It is true for:
+ * - a recovery, but not for a start that follows a client's change, as after `enable`;
+ * - the demotion of a primary too many;
+ * - a move that an attribute such as `pingd` may have caused;
+ * - the stops of a machine that shuts down.
  */
 export function urgentStacks(
   graph: Graph,
@@ -33,16 +35,16 @@ export function urgentStacks(
   );
   // The dependents of a recovered clone are in other stacks, and its recovery waits for their stops
   const setOf = mandatorySets(replica);
-  const monitored = new Set(
+  const placedByRules = new Set(
     followsChange
       ? []
       : placedByAttributes(configurationOf(cib.root)).map((id) => setOf(topOf(replica, id))),
   );
   const isDrivenOff = ({ resource, node }: OperationAction): boolean =>
-    monitored.has(setOf(topOf(replica, resource))) &&
+    placedByRules.has(setOf(topOf(replica, resource))) &&
     !isTrue(nodeAttribute(cib, node, "standby")) &&
     !isAskedToLeave(cib, node);
-  const leaving = graph.actions
+  const urgentStops = graph.actions
     .filter(isOperation)
     .filter(isLowering)
     .filter(
@@ -53,7 +55,7 @@ export function urgentStacks(
     )
     .map(({ resource }) => resource);
   const urgent = new Set(
-    [...failedResources(graph, replica), ...gaining, ...leaving].map((id) =>
+    [...failedResources(graph, replica), ...gaining, ...urgentStops].map((id) =>
       setOf(topOf(replica, id)),
     ),
   );
