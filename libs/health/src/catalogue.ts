@@ -633,6 +633,22 @@ export const OF_CLUSTER = {
     command: "quorate fence accept-key {resource} {offered}",
     legacy: "none",
   },
+  "pvfs2-disk/full": {
+    severity: "critical",
+    summary: "{resource} was stopped because its disk was nearly full",
+    remedy:
+      "Make room as in docs/recipes/pvfs2.md#a-full-disk, and repeat the writes that have failed. Then run: {command}",
+    command: "quorate pvfs2 acknowledge {resource}",
+    legacy: "none",
+  },
+  "pvfs2-disk/refused": {
+    severity: "critical",
+    summary: "The disk of {resource} has refused writes, so acknowledged files may be damaged",
+    remedy:
+      "Stop the applications, follow docs/recipes/pvfs2.md#run-fsck, and compare recent files with their sources. Then run: {command}",
+    command: "quorate pvfs2 acknowledge {resource}",
+    legacy: "none",
+  },
   "no-fencing/device": {
     summary: "{effect}: fencing is enabled, and no fence device is configured",
     remedy: "Add one with `{command}`",

@@ -29,5 +29,12 @@ export {
   withStorageRecord,
 } from "./storage-records.ts";
 export type { FoundStorage, StorageRecords, StorageVerdict } from "./storage-records.ts";
+export {
+  isStorageFault,
+  storageFaults,
+  withAcknowledgedFault,
+  withStorageFault,
+} from "./storage-faults.ts";
+export type { StorageFault } from "./storage-faults.ts";
 export { isSharedDiskFault } from "./check-servers.ts";
 export { PVFS2_CONF_TEXT } from "./parse-conf.ts";

@@ -81,14 +81,14 @@ export function judgeStorage(
   if (owner !== undefined) {
     return err(
       `the storage belongs to ${owner.id}. Attach the right disk. Only if the resources have ` +
-        "swapped their names, run `quorate pvfs2 replace-storage` for both",
+        "swapped their names, run `quorate resource accept-disk` for both",
     );
   }
   if (recorded === undefined || recorded === REPLACED) return ok("new");
   if (recorded === UNIDENTIFIED) return ok("existing");
   return err(
     "the storage is empty or foreign. Attach the right disk, or accept this one (restored, or " +
-      `empty) with: quorate pvfs2 replace-storage ${resource}`,
+      `empty) with: quorate resource accept-disk ${resource}`,
   );
 }
 

@@ -3,7 +3,7 @@
 #   perl server.pl find              succeeds if the server has a process
 #   perl server.pl listener          succeeds if that process listens on ip and port
 #   perl server.pl await GRACE_MS    the same, but waits; the process may appear within GRACE_MS
-#   perl server.pl stop
+#   perl server.pl stop [GUARD_PID]  also ends the process of guard.pl
 #
 # Prints the pid after a success, and the reason after a failure. Exits with 7 without a process.
 use strict;
@@ -19,16 +19,17 @@ my ($POLL_MS, $SEARCH_MS) = (10, 50);
 # A socket table that changes while it is read can lack a line, and a server may be exiting.
 my $RECHECK_MS = 200;
 my ($TERM_MS_MIN, $TERM_MS_MAX, $KILL_MS) = (200, 10_000, 2_000);
+my $GUARD_MS = 500;
 
 my ($ip, $port) = @ENV{qw(OCF_RESKEY_ip OCF_RESKEY_port)};
-my ($task, $grace_ms) = @ARGV;
+my ($task, $argument) = @ARGV;
 my $began_ms = uptime_ms();
 my $deadline_ms = $began_ms + left_ms();
 my %TASKS = (
     find => \&find,
     listener => sub { await_listener(0, $began_ms + $RECHECK_MS) },
-    await => sub { await_listener($began_ms + $grace_ms, $deadline_ms) },
-    stop => \&stop,
+    await => sub { await_listener($began_ms + $argument, $deadline_ms) },
+    stop => sub { stop($argument) },
 );
 
 # Catch `die`, which would exit with errno, and that could equal $OCF_NOT_RUNNING.
@@ -91,6 +92,7 @@ sub not_listening {
 
 # Searches again after each round, because a wrapper may have restarted the server.
 sub stop {
+    my ($guard_pid) = @_;
     my $term_ms = least($deadline_ms - $began_ms - $KILL_MS, $TERM_MS_MAX);
     $term_ms = $TERM_MS_MIN if $term_ms < $TERM_MS_MIN;
     while (my @processes = server_processes()) {
@@ -103,7 +105,16 @@ sub stop {
         return ($OCF_ERR_GENERIC, 'the server is restarted by another program')
             if uptime_ms() >= $deadline_ms && server_processes();
     }
+    end_guard($guard_pid) if $guard_pid;
     return $OCF_SUCCESS;
+}
+
+# The guard examines the log and the disk once more, which must precede the unmount.
+sub end_guard {
+    my ($pid) = @_;
+    my $guard = process_status($pid) // return;
+    send_signal('TERM', $guard);
+    send_signal('KILL', survivors(least(uptime_ms() + $GUARD_MS, $deadline_ms), $guard));
 }
 
 sub send_signal {

@@ -11,7 +11,7 @@ import { DROP_UNWRITTEN, LABEL, type Lun, makeLun } from "./luns.ts";
 
 export interface GuideSite {
   readonly cluster: ObservedCluster;
-  /** The fifth is unused. */
+  /** The fifth and the sixth, which is larger, are unused. */
   readonly luns: readonly Lun[];
   /** The machines that the PDU has switched off, in order. */
   readonly switchedOff: readonly string[];
@@ -29,7 +29,10 @@ export async function startGuideSite(
   const cluster = observe(await makeSystemdMachines({ machines: 5 }));
   cleanups.push(() => cluster.close());
   const machines = [...cluster.machines.values()];
-  const luns = machines.map((_, at) => makeLun(cluster.dir, at + 1));
+  const luns = [
+    ...machines.map((_, at) => makeLun(cluster.dir, at + 1)),
+    makeLun(cluster.dir, machines.length + 1, "3G"),
+  ];
   cleanups.push(...luns.map((lun) => () => lun.remove()));
   const switchedOff: string[] = [];
   const pdu = await startPduEmulator({

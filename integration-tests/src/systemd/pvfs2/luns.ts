@@ -26,9 +26,16 @@ const LIMIT_SIZE = `open D, "<", shift or die $!; $info = "\\0" x 232; ioctl D, 
 export const DROP_UNWRITTEN = String.raw`perl -ne 'm{ (/san/\d) } or next; $no_flush = pack "L", 2;
   open D, "<", $1 and ioctl D, 0x8004587D, $no_flush or die $!' /proc/mounts`;
 
-export function makeLun(dir: string, number: number): Lun {
+/** Returns a command that takes all but 300 MB of a file system at once, and the rest at 20 MB/s. */
+export function fillUp(directory: string): string {
+  return `fallocate -l $(($(stat -f -c '%f * %S' ${directory}) - 300000000)) ${directory}/ballast
+    perl -e 'open F, ">>", shift or die $!; select undef, undef, undef, 0.05
+      while syswrite F, "x" x 1e6; 1 while syswrite F, "x" x 1024' ${directory}/ballast`;
+}
+
+export function makeLun(dir: string, number: number, size = "2G"): Lun {
   const image = join(dir, `lun${number}.img`);
-  mustRun("truncate", ["-s", "2G", image]);
+  mustRun("truncate", ["-s", size, image]);
   const device = mustRun("losetup", ["-f", "--show", image]).trim();
   const { rdev } = statSync(device);
   const id = `${(rdev >> 8) & 0xfff}:${(rdev & 0xff) | ((rdev >> 12) & ~0xff)}`;

@@ -15,7 +15,7 @@ import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { effectsSince, untilRun } from "../rolling/observe-run.ts";
 import { type ClientOptions, acknowledged, readBack, startWriter } from "./clients.ts";
 import { type GuideSite, startGuideSite } from "./guide-site.ts";
-import { LABEL } from "./luns.ts";
+import { LABEL, fillUp } from "./luns.ts";
 
 const PREFIX = process.env["PVFS2_PREFIX"] ?? "";
 const NODES = ["node1", "node2", "node3", "node4", "node5"];
@@ -89,6 +89,31 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
     expect(effectsSince(site.cluster, mark).starts).toEqual({});
   });
 
+  test("a LUN that fills up at 20 MB/s stops its server, which stays on its node", async () => {
+    const [node, mark] = [await holder(2), site.cluster.events.mark()];
+    await whileWriting("full LUN", async () => {
+      try {
+        await on(node, fillUp("/san/3"));
+        await expect.poll(() => quorate("status -1"), SLOWLY).toContain("hardly any space");
+        await idle();
+        await quorate("resource cleanup server2").catch(() => undefined);
+        await expect.poll(() => failedStarts("server2_daemon"), SLOWLY).not.toEqual([]);
+        await idle();
+        expect(await failedStarts("server2_daemon")).toHaveLength(1);
+        expect(effectsSince(site.cluster, mark).starts).toEqual({});
+      } finally {
+        await on(node, "rm /san/3/ballast");
+      }
+      await untilRestart(2, () => quorate("resource cleanup server2"));
+      await cutPower(2);
+      await untilBooted();
+      expect(await quorate("health || true")).toContain("its disk was nearly full");
+      expect(await quorate("check || true")).toContain("CRIT");
+      await quorate("pvfs2 acknowledge server2_daemon");
+    });
+    expect(new Set(switchedOff())).toEqual(new Set([node]));
+  });
+
   test("an empty LUN with the right label is refused, and stays empty", async () => {
     const link = (lun: number) =>
       onAll(`ln -sf /dev/mapper/lun${lun} /dev/disk/by-label/${LABEL}2`);
@@ -96,8 +121,8 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
     await whileWriting("empty LUN", async () => {
       try {
         await whileStopped(1, () => link(5));
-        await expect.poll(() => failedStarts("server1_daemon"), SLOWLY).toHaveLength(5);
-        expect(await quorate("status -1")).toContain("pvfs2 replace-storage server1_daemon");
+        await untilFailedEverywhere("server1_fs");
+        expect(await quorate("status -1")).toContain("resource accept-disk server1_fs");
       } finally {
         await whileStopped(1, () => link(2));
       }
@@ -118,7 +143,7 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
           const said = await change("resource update server1_fs directory=/san/22");
           expect(said).toContain("holds /san/2/data");
           await untilFailedEverywhere("server1_daemon");
-          expect(await quorate("status -1")).not.toContain("replace-storage");
+          expect(await quorate("status -1")).not.toContain("accept-disk");
           await quorate("pvfs2 replace-storage server1_daemon");
           await quorate("resource cleanup server1_daemon");
           await untilFailedEverywhere("server1_daemon");
@@ -227,7 +252,7 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
           expect(await readiness()).toContain(warning);
           await whileStopped(1, async () => undefined);
           await untilFailedEverywhere("server1_daemon");
-          expect(await quorate("status -1")).not.toContain("replace-storage");
+          expect(await quorate("status -1")).not.toContain("accept-disk");
           expect((await onAll("ls -A /san/2 2>/dev/null || true")).join("")).toBe("");
         } finally {
           await change("cib replace good.xml");
@@ -409,6 +434,48 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
     expect(await on(await holder(4), "find /san/5/data -name '*.bstream' -size +1")).not.toBe("");
   });
 
+  test("a server that has moved to a larger LUN never returns to the old one", async () => {
+    const [old, larger] = ["/dev/mapper/lun2", "/dev/mapper/lun6"];
+    const link = `ln -sf ${larger} /dev/disk/by-label/${LABEL}2
+      sed -i '/by-label.${LABEL}2 /s|[^ ]*$|${larger}|' /etc/tmpfiles.d/luns.conf`;
+    const first = await holder(1);
+    const [second, ...outdated] = NODES.filter((node) => node !== first);
+    const moveTo = async (node: string): Promise<void> => {
+      await quorate(`resource move server1 ${node}`).catch(() => undefined);
+      await idle();
+      await quorate("resource clear server1");
+    };
+    await whileWriting("larger LUN", async () => {
+      await quorate(`resource move server1 ${first}`).catch(() => undefined);
+      await whileStopped(1, async () => {
+        await on(
+          first,
+          `set -e; dd if=${old} of=${larger} bs=4M conv=sparse,fsync
+          e2fsck -fp ${larger}; resize2fs ${larger}`,
+        );
+        for (const node of [first, second!]) await on(node, link);
+      });
+      await healthy();
+      expect(await mountsOf(6)).toEqual([`${first}:/san/2`]);
+      for (const node of [second!, ...outdated]) {
+        await moveTo(node);
+        expect([first, second]).toContain(await holder(1));
+        expect([await mountsOf(2), (await mountsOf(6)).length]).toEqual([[], 1]);
+      }
+      expect(await failedStarts("server1_fs")).toHaveLength(outdated.length);
+      await cutPower(1);
+      await untilBooted();
+      expect([await mountsOf(2), (await mountsOf(6)).length]).toEqual([[], 1]);
+      await onAll(link);
+      await repair();
+      for (const node of outdated) {
+        await moveTo(node);
+        expect(await mountsOf(6)).toEqual([`${node}:/san/2`]);
+      }
+    });
+    expect(new Set(switchedOff()).size).toBe(1);
+  });
+
   // The last case with writers: OrangeFS can block or damage any file that is written later
   test("a LUN that is dead for all nodes gets at most its holder fenced", async () => {
     const node = await holder(3);
@@ -420,6 +487,7 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
       await expect.poll(() => failedStarts("server3_fs"), SLOWLY).toHaveLength(5);
       const [noticed] = site.cluster.events.find({ after: mark, type: "resource.failed" });
       console.log(`after ${noticed!.atMs - beganMs} ms: ${noticed!.message}`);
+      expect(await conditions()).toContain("pvfs2-disk");
       await repair();
     });
     console.log(await on(node, "grep -c 'SYNC failed' /var/log/pvfs2-server-* || true"));
@@ -431,12 +499,10 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
     expect(await readBack(clients, intact)).toEqual([]);
   });
 
-  test("replace-storage lets a server start on a formatted disk", async () => {
+  test("accept-disk lets a server start on a formatted disk", async () => {
     await whileStopped(3, () => on("node1", `mkfs.ext4 -qF -L ${LABEL}4 /dev/mapper/lun4`));
-    await expect.poll(() => failedStarts("server3_daemon"), SLOWLY).toHaveLength(5);
-    await idle();
-    await quorate("pvfs2 replace-storage server3_daemon");
-    await untilRestart(3, () => quorate("resource cleanup server3_daemon"));
+    await untilFailedEverywhere("server3_daemon");
+    await untilRestart(3, () => quorate("resource accept-disk server3"));
   });
 });
 
@@ -563,7 +629,9 @@ async function pidOf(server: number, node: string): Promise<string> {
 async function repair(): Promise<void> {
   for (const lun of site.luns) lun.setDead(false);
   await untilBooted();
-  const { nodes, failedOperations } = await site.cluster.status();
+  const { nodes, failedOperations, conditions: found = [] } = await site.cluster.status();
+  for (const { resource } of found.filter(({ kind }) => kind === "pvfs2-disk"))
+    await quorate(`pvfs2 acknowledge ${resource}`);
   const run = await site.cluster.client("node1").getRun();
   if (run?.state === "halted" || run?.state === "running")
     await quorate(`${run.kind === "drill" ? "drill" : "rolling"} abort`);

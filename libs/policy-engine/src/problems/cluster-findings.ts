@@ -25,6 +25,7 @@ import {
   twoNodeGaps,
   unfencedWithoutPower,
 } from "@quorate/health";
+import { STORAGE_DOCUMENT, storageFaults } from "@quorate/pvfs2";
 import {
   NO_DRILLS,
   type PlugReading,
@@ -73,12 +74,16 @@ export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Find
   const ofKeys = changedHostKeys(replica).map(({ device, trusted, offered }) =>
     finding("host-key-changed", { resource: device.id, trusted, offered }),
   );
+  const ofStorage = [...storageFaults(replica.documents.get(STORAGE_DOCUMENT)?.text)].map(
+    ([resource, fault]) => finding(`pvfs2-disk/${fault}`, { resource }),
+  );
   const ofLost = lostResourceFindings(cib, replica.notes.lostCopies);
   return [
     ...known.get(cib)!.found,
     ...ofTargets,
     ...ofKeys,
     ...ofCopies,
+    ...ofStorage,
     ...ofLost,
     ...haltFindings(replica),
   ];

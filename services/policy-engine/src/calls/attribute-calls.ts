@@ -8,6 +8,7 @@
  * - `set LIFETIME NODE NAME VALUE DELAY` -> `ok`
  * - `delete LIFETIME NODE NAME DELAY` -> `ok`
  * - `storage check|record NODE RESOURCE META_ID DATA_ID` -> `ok VERDICT`, for the PVFS2 agent
+ * - `storage fault NODE RESOURCE full|refused` -> `ok`, once the cluster has recorded it
  * - `storage mounts NODE RESOURCE` -> `ok DIRECTORY ...`, the mount points that move with it
  * - `storage twins NODE RESOURCE` -> `ok RESOURCE ...`, the other PVFS2 resources
  *
@@ -20,6 +21,7 @@
  */
 import { incrementOf, incremented, isMasked } from "@quorate/cib";
 import { privateName } from "@quorate/policy-engine";
+import { isStorageFault } from "@quorate/pvfs2";
 import { type NodeName, meansLocalNode, reasonOf, spellNode } from "@quorate/core";
 import type { PermanentAttributes } from "./permanent-attributes.ts";
 import type { StorageCalls } from "./storage-calls.ts";
@@ -100,7 +102,14 @@ export async function answerAttributeCall(
 async function answerStorageCall(words: readonly string[], calls: StorageCalls): Promise<string> {
   const [, task, , resource = "", metaId = "", dataId = ""] = words;
   if (task === "mounts" || task === "twins") return say("ok", ...calls[task](resource));
-  if ((task !== "check" && task !== "record") || resource === "" || /\s/.test(words.join("")))
+  const isWellFormed = resource !== "" && !/\s/.test(words.join(""));
+  if (task === "fault" && isWellFormed && isStorageFault(metaId)) {
+    return calls.fault(resource, metaId).then(
+      () => "ok",
+      (error: unknown) => failure(EXIT.unavailable, reasonOf(error)),
+    );
+  }
+  if ((task !== "check" && task !== "record") || !isWellFormed)
     return failure(EXIT.usage, "expected: storage check|record NODE RESOURCE META_ID DATA_ID");
   try {
     const answer = await calls[task]({ resource, metaId, dataId });

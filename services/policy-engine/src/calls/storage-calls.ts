@@ -3,6 +3,7 @@ import { LOWEST_LEVEL, QuorateError, type Result, isQuorateError } from "@quorat
 import {
   type FoundStorage,
   STORAGE_DOCUMENT,
+  type StorageFault,
   type StorageRecords,
   type StorageVerdict,
   UNIDENTIFIED,
@@ -11,6 +12,7 @@ import {
   storageRecords,
   storageText,
   twinsOf,
+  withStorageFault,
   withStorageRecord,
 } from "@quorate/pvfs2";
 import { type DocumentWriterParts, submitDocument } from "./document-changes.ts";
@@ -18,11 +20,12 @@ import type { Requests } from "./submit-to-log.ts";
 
 type Answer = Result<StorageVerdict, string>;
 
-/** `check` and `record` reject if they need the cluster's agreement and cannot get it. */
+/** `check`, `record` and `fault` reject if they need the cluster's agreement and cannot get it. */
 export interface StorageCalls {
   readonly check: (found: FoundStorage) => Promise<Answer>;
   /** Records a space that the server has opened, unless another one is on record. */
   readonly record: (found: FoundStorage) => Promise<Answer>;
+  readonly fault: (resource: string, fault: StorageFault) => Promise<void>;
   readonly mounts: (resource: string) => readonly string[];
   readonly twins: (resource: string) => readonly string[];
 }
@@ -40,6 +43,16 @@ export function createStorageCalls(
   return {
     mounts: (resource) => mountPointsOf(engine.replica.cib, resource),
     twins: (resource) => twinsOf(engine.replica.cib, resource),
+    async fault(resource, fault) {
+      // This replica may lag behind an acknowledgement
+      await requests.ask((requestId) => ({ kind: "read", requestId }));
+      const { version: expected = 0, text: old = "" } =
+        engine.replica.documents.get(STORAGE_DOCUMENT) ?? {};
+      const text = withStorageFault(old, resource, fault);
+      // After a conflict, the agent asks again
+      if (text !== old)
+        await submitDocument(parts, { name: STORAGE_DOCUMENT, expected, text, by: "an agent" });
+    },
     async check(found) {
       // A failover does not wait for the leader, and one of two nodes may restart without quorum
       const local = judge(found);

@@ -207,6 +207,7 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "sbd create": { lines: ["/dev/disk/by-id/scsi-sbd1"], pacemaker: "sbd create" },
   "pvfs2 check": { lines: ["pvfs2-fs.conf --cib cib.xml"] },
   "pvfs2 generate": { lines: ["--example", "cluster.yaml --output-dir out"] },
+  "pvfs2 acknowledge": { lines: ["server1_daemon"] },
   "pvfs2 replace-storage": { lines: ["server1_daemon"] },
 
   "drill start": { lines: ["--dry-run", "--yes --detach"] },

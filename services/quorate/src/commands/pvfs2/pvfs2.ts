@@ -20,6 +20,7 @@ import { HASH_COMMENTS } from "@quorate/setup";
 import type { Command } from "commander";
 import { longestFailover } from "../failover-time/longest-failover.ts";
 import { countFindings, renderPvfs2Check } from "../../output/render-pvfs2-check.ts";
+import { addAcknowledgeCommand } from "./acknowledge.ts";
 import { addPvfs2GenerateCommand } from "./pvfs2-generate.ts";
 import { addReplaceStorageCommand } from "./replace-storage.ts";
 import { readServerPrograms } from "./server-programs.ts";
@@ -45,6 +46,7 @@ export function addPvfs2Commands(program: Command, cli: Cli): void {
   addQueryAction(cli, command, check);
   addPvfs2GenerateCommand(pvfs2, cli);
   addReplaceStorageCommand(pvfs2, cli);
+  addAcknowledgeCommand(pvfs2, cli);
 }
 
 async function check(

@@ -180,7 +180,7 @@ test("storage on the node's own disk starts with a warning, and is not replaced 
   rmSync(space, { recursive: true });
   const refusal = await run("start");
   expect(refusal).toMatch(/^1 .* is not on a mounted file system .* the node that last ran/);
-  expect(refusal).not.toContain("replace-storage");
+  expect(refusal).not.toContain("accept-disk");
   expect(await quorate(`pvfs2 replace-storage ${id}`)).toMatch(/^0 /);
   expect(await run("start")).toMatch(/^1 no storage space is created/);
 });

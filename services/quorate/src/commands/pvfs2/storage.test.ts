@@ -1,5 +1,5 @@
-/** Runs the PVFS2 agent and `quorate pvfs2 replace-storage` against a real policy-engine. */
-import { cpSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+/** Runs the PVFS2 agent and the commands for its storage against a real policy-engine. */
+import { appendFileSync, cpSync, existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { freePorts } from "@quorate/fixtures/free-ports";
@@ -14,7 +14,7 @@ import { runCli } from "../../run-cli.ts";
 
 const OCF = join(import.meta.dirname, "../../../../../deploy/ocf");
 const PRIMITIVES = Array.from(
-  { length: 12 },
+  { length: 16 },
   (_, at) => `<primitive id="s${at}" class="ocf" provider="quorate" type="PVFS2"/>`,
 );
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
@@ -36,7 +36,7 @@ async function makeServer() {
   const disk = join(cluster.folder, id);
   const [port] = await freePorts(1);
   const spaces = `DataStorageSpace ${disk}/data\nMetadataStorageSpace ${disk}/meta\n`;
-  writeFileSync(`${disk}.conf`, `HostID tcp://127.0.0.1:${port}\n${spaces}`);
+  writeFileSync(`${disk}.conf`, `HostID tcp://127.0.0.1:${port}\n${spaces}LogFile ${disk}.log\n`);
   /** Returns "ok", or the exit code and reason. */
   async function run(task: string, more: Record<string, string> = {}): Promise<string> {
     const env = {
@@ -79,7 +79,7 @@ test("an empty disk is refused and left empty, until the storage is replaced", a
   await cycle();
   renameSync(disk, `${disk}.old`);
   expect(await quorate(`cib replace --force ${join(cluster.folder, "cib.xml")}`)).toMatch(/^0 /);
-  expect(await run("start")).toMatch(new RegExp(`^1 .*: quorate pvfs2 replace-storage ${id}$`));
+  expect(await run("start")).toMatch(new RegExp(`^1 .*: quorate resource accept-disk ${id}$`));
   expect(existsSync(disk)).toBe(false);
 
   expect(await quorate(`pvfs2 replace-storage ${id}`)).toMatch(/^0 .*LOST/s);
@@ -107,9 +107,9 @@ test("a monitor records a server from before the upgrade, or fails on wrong stor
   await run("start", UNRECORDED);
   expect([await run("monitor"), await run("stop")]).toEqual(["ok", "ok"]);
   rmSync(disk, { recursive: true });
-  expect(await run("start")).toMatch(/^1 .*replace-storage/);
+  expect(await run("start")).toMatch(/^1 .*accept-disk/);
   await run("start", UNRECORDED);
-  expect(await run("monitor")).toMatch(/^1 .*replace-storage/);
+  expect(await run("monitor")).toMatch(/^1 .*accept-disk/);
 });
 
 test("a space that cannot take an id is served, and never created again", async () => {
@@ -119,7 +119,7 @@ test("a space that cannot take an id is served, and never created again", async 
   rmSync(join(disk, "meta"), { recursive: true });
   await cycle();
   rmSync(disk, { recursive: true });
-  expect(await run("start")).toMatch(/^1 .*replace-storage.*no storage space/);
+  expect(await run("start")).toMatch(/^1 .*accept-disk.*no storage space/);
   expect(existsSync(disk)).toBe(false);
 });
 
@@ -147,6 +147,55 @@ test("a server on LMDB starts, and raises a condition while it runs", async () =
   await expect.poll(() => quorate("health")).not.toMatch(warning);
 });
 
+test("a server for LMDB creates no space unless that is accepted, but opens one", async () => {
+  const { disk, run } = await makeServer();
+  const script = `#!/bin/sh\n# Error creating environment\nexec ${OCF}/standin/pvfs2-standin-server "$@"`;
+  writeFileSync(`${disk}.lmdb`, script, { mode: 0o755 });
+  const lmdb = { OCF_RESKEY_daemon: `${disk}.lmdb` };
+  expect(await run("start", lmdb)).toMatch(/^1 no storage space is created: .*accept_lmdb=true/);
+  expect(existsSync(disk)).toBe(false);
+  expect(await run("start", { ...lmdb, OCF_RESKEY_accept_lmdb: "true" })).toBe("ok");
+  expect([await run("stop", lmdb), await run("start", lmdb)]).toEqual(["ok", "ok"]);
+});
+
+test("a refused write is critical until it is acknowledged", async () => {
+  const { id, disk, run, cycle } = await makeServer();
+  const refuse = (): void => appendFileSync(`${disk}.log`, "[E] db SYNC failed: error 28\n");
+  const critical = new RegExp(`^2 .*disk of ${id} has refused.*pvfs2 acknowledge ${id}`, "s");
+  await run("start");
+  refuse();
+  await run("stop");
+  await expect.poll(() => quorate("health")).toMatch(critical);
+  await cycle();
+  expect(await quorate("resource cleanup")).toMatch(/^0 /);
+  expect(await quorate("check")).toMatch(/^2 /);
+
+  expect(await quorate("pvfs2 acknowledge web")).toMatch(new RegExp(`^105 .*give one of ${id}`));
+  expect(await quorate(`pvfs2 acknowledge ${id}`)).toMatch(/^0 /);
+  await cycle();
+  expect(await quorate("health")).not.toContain("has refused");
+
+  await run("start");
+  renameSync(`${disk}.log`, `${disk}.log.1`);
+  refuse();
+  await expect.poll(() => quorate("health")).toMatch(critical);
+  await quorate(`pvfs2 acknowledge ${id}`);
+});
+
+test("a refused write is reported when the policy-engine is back, also after a stop", async () => {
+  const { id, disk, run } = await makeServer();
+  const path = `${disk}.sock`;
+  const link = (): void => symlinkSync(join(cluster.folder, "attributes.sock"), path);
+  link();
+  await run("start", { QUORATE_ATTRIBUTES: path });
+  rmSync(path);
+  appendFileSync(`${disk}.log`, "[E] aio [fd = 9] SYNC failed: Read-only file system\n");
+  await run("stop");
+  link();
+  await expect.poll(() => quorate("health")).toContain(`disk of ${id} has refused`);
+  await quorate(`pvfs2 acknowledge ${id}`);
+});
+
 test("replace-storage refuses an unknown or active resource", async () => {
   expect(await quorate("pvfs2 replace-storage web")).toMatch(/^105 .*give one of s0, s1/);
   const resources = [{ id: "s0", nodes: ["n1"], children: [] }];
@@ -165,5 +214,5 @@ test("a backup carries the records to a cluster that has none", async () => {
   expect(await quorate(`restore ${known.disk}.xml`)).toMatch(/^0 /);
   rmSync(known.disk, { recursive: true });
   expect(await known.run("start")).toMatch(/^1 the storage is empty or foreign/);
-  expect(await other.run("start")).toMatch(/^1 .*replace-storage/);
+  expect(await other.run("start")).toMatch(/^1 .*accept-disk/);
 });

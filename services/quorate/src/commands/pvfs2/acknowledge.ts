@@ -1,0 +1,32 @@
+/** `quorate pvfs2 acknowledge`: ends the condition of a disk that was full or has refused writes. */
+import { type Cli, CommandFailure, EXIT, addChangeAction } from "@quorate/cli";
+import { retryStale } from "@quorate/core";
+import { STORAGE_DOCUMENT, storageFaults, withAcknowledgedFault } from "@quorate/pvfs2";
+import type { Command } from "commander";
+
+export function addAcknowledgeCommand(pvfs2: Command, cli: Cli): void {
+  const command = pvfs2
+    .command("acknowledge <resource>")
+    .description("end the condition of a server whose disk was full or has refused writes");
+  addChangeAction(cli, command, acknowledge);
+}
+
+async function acknowledge(cli: Cli, resource: string): Promise<number> {
+  const client = await cli.client();
+  await retryStale(async () => {
+    const { version: expected = 0, text = "" } = (await client.getDocument(STORAGE_DOCUMENT)) ?? {};
+    const servers = [...storageFaults(text).keys()];
+    if (!servers.includes(resource)) {
+      const others = servers.length === 0 ? "" : `: give one of ${servers.join(", ")}`;
+      throw new CommandFailure(EXIT.notFound, `no disk fault of ${resource} is recorded${others}`);
+    }
+    await client.putDocument({
+      name: STORAGE_DOCUMENT,
+      expected,
+      text: withAcknowledgedFault(text, resource),
+      by: cli.environment.user,
+    });
+  });
+  cli.printText(`Acknowledged the disk fault of ${resource}`);
+  return EXIT.ok;
+}
