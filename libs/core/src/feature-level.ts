@@ -101,5 +101,7 @@ export const FIXED_NODES_LEVEL = 10;
 export const MACHINE_IDENTITY_LEVEL = 10;
 /** From this level on, the log has the readings of each node's plugs (ADR 0045). */
 export const PLUG_READINGS_LEVEL = 10;
+/** From this level on, a resource stays on its file system, and refuses an older copy of it. */
+export const DISK_RECORDS_LEVEL = 10;
 /** From this level on, a healthy probe after a maintenance ends the failures of that period. */
 export const ENDED_FAILURES_LEVEL = 10;

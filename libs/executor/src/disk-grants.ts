@@ -10,6 +10,14 @@ import type { Operation, OperationResult } from "./types.ts";
 export const DISK_META = "quorate_disk";
 /** The agent may mount only a file system that needs no grant. */
 export const NO_DISK = "none";
+/** On a start or probe: `uuid=` and the only UUID that the agent may accept. */
+export const DISK_REQUIRED_META = "quorate_disk_required";
+/** On a start or probe: the agent refuses a file system with a lower number, or with none. */
+export const DISK_MINIMUM_META = "quorate_disk_minimum";
+/** On a start: the number that the agent writes to the file system. */
+export const DISK_NUMBER_META = "quorate_disk_number";
+/** On a look: the agent only reads its `device`, and searches all devices for this UUID. */
+export const DISK_SOUGHT_META = "quorate_disk_sought";
 
 export function grantedDisk({ task, meta }: Pick<Operation, "task" | "meta">): string | undefined {
   return task === "start" && meta[DISK_META] !== NO_DISK ? meta[DISK_META] : undefined;
@@ -23,7 +31,13 @@ export function hasFoundOtherDisk(
   return task === "start" && DISK_META in meta && rc === OCF_EXIT.otherDisk && disk !== undefined;
 }
 
-/** True for the result of such a start. */
+/** True if a monitor's report differs from that of its last run. */
+export function reportsNewDisk(now: OperationResult, last: OperationResult | null): boolean {
+  if (now.disk === undefined) return false;
+  return now.disk !== last?.disk || (now.diskNumber ?? last.diskNumber) !== last.diskNumber;
+}
+
+/** True for the result of a start that has found another disk. */
 export function isDiskRequest(result: OperationResult): result is OperationResult & {
   readonly disk: string;
 } {

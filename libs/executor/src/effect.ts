@@ -29,6 +29,7 @@ export interface RunOutcome {
   readonly reload?: ReloadSupport;
   /** The agent's report of its file system. */
   readonly disk?: string;
+  readonly diskNumber?: number;
 }
 
 export type ExecutorInput =

@@ -14,7 +14,7 @@ import { isActivation, tiedActivation, withoutTies } from "./activations.ts";
 import { singleCall } from "./agent-calls.ts";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
 import { DefinitionTracker } from "./definition-tracker.ts";
-import { hasFoundOtherDisk } from "./disk-grants.ts";
+import { hasFoundOtherDisk, reportsNewDisk } from "./disk-grants.ts";
 import { EarlyRecoveries, type NextStep } from "./early-recoveries.ts";
 import { isDefinite, isFailure } from "./failure.ts";
 import { FlightRecords } from "./flight-records.ts";
@@ -708,8 +708,7 @@ class Core implements ExecutorCore {
     if (!wanted || run.cancelled) return;
     const last = this.#history.last(run.operation);
     // After an upgrade, a monitor is the first operation to report the disk
-    const hasNewDisk =
-      result.disk !== undefined && result.disk !== last?.disk && !isFailure(result);
+    const hasNewDisk = reportsNewDisk(result, last) && !isFailure(result);
     if (last !== null && last.rc === result.rc && last.status === result.status && !hasNewDisk) {
       // This run's call id is not on disk, so later results may have lower ones after a crash
       this.#effects.push({ kind: "result", result: { ...result, callId: last.callId } });
@@ -737,7 +736,7 @@ class Core implements ExecutorCore {
     const hasFailed = isFailure({ operation: run.operation, status, rc });
     const cause = hasFailed ? this.#watches.causeOf(run.operation) : null;
     const reasons = [cause ?? "", outcome.exitReason].filter((reason) => reason !== "");
-    const { disk } = outcome;
+    const { disk, diskNumber } = outcome;
     const showsDisk =
       disk !== undefined && (!run.cancelled || hasFoundOtherDisk(run.operation, outcome));
     return {
@@ -752,6 +751,7 @@ class Core implements ExecutorCore {
       queueMs: run.queueMs,
       ...(outcome.reload === undefined ? {} : { reload: outcome.reload }),
       ...(showsDisk && { disk }),
+      ...(showsDisk && diskNumber !== undefined && { diskNumber }),
     };
   }
 

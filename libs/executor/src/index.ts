@@ -58,6 +58,10 @@ export type { Blocking } from "./marks.ts";
 export { FAILED_STOP_RULES, conditionsOf, failedStopRule } from "./failed-stops.ts";
 export {
   DISK_META,
+  DISK_MINIMUM_META,
+  DISK_NUMBER_META,
+  DISK_REQUIRED_META,
+  DISK_SOUGHT_META,
   NO_DISK,
   grantedDisk,
   hasFoundOtherDisk,

@@ -98,7 +98,9 @@ export class Looks {
     this.#runs.delete(resource);
     if (isLingering) this.#lingering.set(callId, resource);
     const rc = outcome.status === "done" ? outcome.rc : null;
-    run.look.answer = answerOf(run.look, rc, nowMs - run.sinceMs);
+    const { disk } = outcome;
+    const answer = answerOf(run.look, rc, nowMs - run.sinceMs);
+    run.look.answer = disk === undefined ? answer : { ...answer, disk };
   }
 
   onGone(callId: number): void {

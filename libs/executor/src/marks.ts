@@ -60,7 +60,7 @@ export type Blocking =
 /** What follows the action: a new decision, or first probes of its resource on the other nodes. */
 export type Interim = "decision" | "probes";
 
-export function isRecheck({ meta }: Operation): boolean {
+export function isRecheck({ meta }: Pick<Operation, "meta">): boolean {
   return meta[RECHECK_META] !== undefined;
 }
 

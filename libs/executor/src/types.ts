@@ -63,6 +63,8 @@ export interface OperationResult {
    * start has only found it, and asks for its grant (disk-grants.ts).
    */
   readonly disk?: string;
+  /** The number on that file system, which a start has synced. 0 if it has none. */
+  readonly diskNumber?: number;
 }
 
 /** The requests that only the node's own policy-engine may send. */
@@ -156,7 +158,8 @@ export type RefusalReason =
   | "fenced"
   | "invalid";
 
-export interface LookAnswer extends Pick<Operation, "transitionKey" | "resource"> {
+export interface LookAnswer
+  extends Pick<Operation, "transitionKey" | "resource">, Pick<OperationResult, "disk"> {
   /** Null if the agent has timed out, was killed or could not be run. */
   readonly rc: number | null;
   readonly execMs: number;

@@ -25,9 +25,10 @@ export interface DiskUse {
 export const DISK_REPORT_VARIABLE = "QUORATE_REPORT_DISK";
 
 const REPORT_LINE = /^quorate-disk: (uuid=[!-~]{1,128}(?: [a-z-]{1,16}=[!-~]{1,256}){0,8})$/m;
+const NUMBER_LINE = /^quorate-disk-number: (\d{1,15})$/m;
 const AGENT_TYPES: ReadonlySet<string> = new Set(["Filesystem", "Filesystem-qla-monitor"]);
 
-/** True if the agent may report disks. One of another provider ignores the contract. */
+/** True if the agent, or the executor's guard around it, may report disks. */
 export function usesDisk(agent: { readonly class: string; readonly type: string } | null): boolean {
   return agent?.class === "ocf" && AGENT_TYPES.has(agent.type);
 }
@@ -35,6 +36,17 @@ export function usesDisk(agent: { readonly class: string; readonly type: string 
 /** Returns the report in an agent's stdout, such as `uuid=3f1c… wwid=600a…`, or null. */
 export function diskReportIn(stdout: string): string | null {
   return REPORT_LINE.exec(stdout)?.[1] ?? null;
+}
+
+/** Returns the file system's number in an agent's stdout, or null. */
+export function diskNumberIn(stdout: string): number | null {
+  const digits = NUMBER_LINE.exec(stdout)?.[1];
+  return digits === undefined ? null : Number(digits);
+}
+
+/** Reads the report of a look that has searched all devices for the recorded UUID. */
+export function readDiskSight(report: string): { uuid: string; seesRecorded: boolean } {
+  return { uuid: uuidOf(report), seesRecorded: !report.split(" ").includes("recorded=no") };
 }
 
 export function readDiskUse(report: string): DiskUse {

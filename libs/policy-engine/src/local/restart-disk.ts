@@ -3,6 +3,7 @@ import type { NodeName } from "@quorate/core";
 import { DISK_META, NO_DISK, type Operation } from "@quorate/executor";
 import { usesDisk } from "@quorate/ocf";
 import { type Replica, holdersOf } from "@quorate/replica";
+import { minimumFor } from "../resource-state/disk-terms.ts";
 
 export function withHeldDisk(operation: Operation, replica: Replica, node: NodeName): Operation {
   const { task, agent, resource, meta } = operation;
@@ -10,5 +11,7 @@ export function withHeldDisk(operation: Operation, replica: Replica, node: NodeN
   const holder = holdersOf(replica.ledger, resource).find(
     (one) => one.resource === resource && one.node === node && one.grant === undefined,
   );
-  return { ...operation, meta: { ...meta, [DISK_META]: holder?.disks?.at(-1) ?? NO_DISK } };
+  const disk = holder?.disks?.at(-1);
+  const minimum = disk === undefined ? {} : minimumFor(replica, operation, disk);
+  return { ...operation, meta: { ...meta, [DISK_META]: disk ?? NO_DISK, ...minimum } };
 }

@@ -1,14 +1,13 @@
 /** Reads the facts for the interlock's rule on disks from the replica. */
 import type { XmlElement } from "@quorate/cib";
 import { DiskRule, type PossibleMount } from "@quorate/interlock";
-import { type Holder, type Replica, hasOtherUuid, isLost } from "@quorate/replica";
+import { type Holder, type Replica, hasOtherUuid, isEarlierDevice, isLost } from "@quorate/replica";
 
 export function diskRuleOf(replica: Replica, configuration: XmlElement): DiskRule {
   return new DiskRule({
     configuration,
     isLost: (node) => isLost(replica, node),
-    predatesRule: (id, mount) =>
-      replica.notes.earlierDevices.has(id) && !hasOtherUuid(replica, id, mount),
+    predatesRule: (id, mount) => isEarlierDevice(replica, id) && !hasOtherUuid(replica, id, mount),
   });
 }
 

@@ -2,6 +2,7 @@
 import { type XmlElement, attribute } from "@quorate/cib";
 import {
   CLEANED_HISTORY_LEVEL,
+  DISK_RECORDS_LEVEL,
   INTERLOCK_LEVEL,
   type NodeName,
   type ResourceId,
@@ -9,6 +10,7 @@ import {
 } from "@quorate/core";
 import { withCleanupMarks } from "../state/cleaned-history.ts";
 import type { Command } from "../state/command.ts";
+import { acceptDisk } from "../state/disk-records.ts";
 import { withoutFailedStarts } from "../state/drill-state.ts";
 import { draft } from "../state/event-draft.ts";
 import { failedResource } from "../state/failed-monitors.ts";
@@ -60,16 +62,22 @@ export function applyCleanup(replica: Replica, command: Cleanup): Applied {
   replica.drills = withoutFailedStarts(replica.drills, { resource: top, node });
   for (const name of node === null ? names : [node])
     if (nodeState(replica.cib, name) !== null) cleanUpNode(replica, name, command);
-  const what = command.confirmsStop
-    ? `confirmed that ${resource} is stopped`
-    : `cleaned up ${resource}`;
-  const message = `${by} ${what} on ${node ?? "all nodes"}`;
+  if (command.acceptedUuid !== undefined) acceptDisk(replica, resource, command.acceptedUuid);
+  const message = `${by} ${actionText(command)} on ${node ?? "all nodes"}`;
   const about = { resource, ...(node === null ? {} : { node }), data: {} };
   return { events: [draft("resource.cleaned-up", "info", atMs, message, about)], error: null };
 }
 
+function actionText({ resource, confirmsStop, acceptedUuid }: Cleanup): string {
+  if (confirmsStop) return `confirmed that ${resource} is stopped`;
+  if (acceptedUuid === undefined) return `cleaned up ${resource}`;
+  return `accepted ${acceptedUuid === "" ? "any disk" : `the disk ${acceptedUuid}`} for ${resource}`;
+}
+
 /** Returns why the leader must refuse a cleanup, or null. */
 export function cleanupRefusal(replica: Replica, command: Cleanup): string | null {
+  if (command.acceptedUuid !== undefined && replica.featureLevel < DISK_RECORDS_LEVEL)
+    return "the cluster records no disks before `quorate upgrade finish`";
   return command.confirmsStop === true ? confirmationRefusal(replica, command) : null;
 }
 

@@ -1,6 +1,12 @@
 /** Raises the cluster's feature level (see libs/core/src/feature-level.ts). */
-import { DISK_LEVEL, DOCUMENTS_LEVEL, FAILED_STOP_LEVEL, INTERLOCK_LEVEL } from "@quorate/core";
+import {
+  DISK_RECORDS_LEVEL,
+  DOCUMENTS_LEVEL,
+  FAILED_STOP_LEVEL,
+  INTERLOCK_LEVEL,
+} from "@quorate/core";
 import type { Command } from "../state/command.ts";
+import { seedDiskRecords } from "../state/disk-records.ts";
 import { noteEarlierDevices } from "../state/earlier-devices.ts";
 import { draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
@@ -20,8 +26,9 @@ export function applyFeatureLevel(replica: Replica, command: RaiseLevel): Applie
   const { level, by, atMs, requestId } = command;
   if (level <= replica.featureLevel) return { events: [], error: null };
   const hadOwnLedger = replica.featureLevel < INTERLOCK_LEVEL;
-  const beginsToCountDisks = replica.featureLevel < DISK_LEVEL && level >= DISK_LEVEL;
-  if (beginsToCountDisks && requestId !== FIRST_LEVEL_REQUEST) noteEarlierDevices(replica);
+  if (requestId !== FIRST_LEVEL_REQUEST) noteEarlierDevices(replica, level);
+  if (replica.featureLevel < DISK_RECORDS_LEVEL && level >= DISK_RECORDS_LEVEL)
+    seedDiskRecords(replica);
   if (replica.featureLevel < FAILED_STOP_LEVEL && level >= FAILED_STOP_LEVEL)
     noteEarlierUses(replica);
   replica.featureLevel = level;

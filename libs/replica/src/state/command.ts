@@ -237,6 +237,8 @@ export type Command =
       readonly deletesHistory?: true;
       /** An administrator has checked that the resource is stopped. Needs `deletesHistory`. */
       readonly confirmsStop?: true;
+      /** The UUID of the disk that an administrator accepts for this primitive. Empty for any. */
+      readonly acceptedUuid?: string;
     }
   /**
    * Sets a transient node attribute, or removes the attribute if `value` is null. `order` describes

@@ -55,6 +55,14 @@ export interface LastDisk {
   readonly disk: string;
 }
 
+/** See disk-records.ts. */
+export interface DiskRecord extends Pick<LastDisk, "device" | "disk"> {
+  /** The number of the last start on each file system, newest first. */
+  readonly numbers: readonly { readonly uuid: string; readonly number: number }[];
+  /** True if the resource has been disabled and stopped since it last ran. */
+  readonly wasDisabled?: true;
+}
+
 /** A holder that a recurring monitor has found not running. */
 export interface CrashedCopy extends Place {
   readonly role: "started" | "promoted";
@@ -107,6 +115,10 @@ export interface LedgerNotes {
   readonly proven: Map<ResourceId, readonly string[]>;
   /** By primitive, with at most one entry for each node, newest first. */
   readonly lastDisks: Map<ResourceId, readonly LastDisk[]>;
+  /** By primitive. */
+  readonly diskRecords: Map<ResourceId, DiskRecord>;
+  /** The number that the starts of the last transition write to their disks. */
+  startNumber: number;
   /** See earlier-devices.ts. */
   readonly earlierDevices: Map<ResourceId, string>;
   /** By resource and node. */
@@ -136,6 +148,8 @@ export interface StoredNotes {
   readonly definitions: Entries<HolderDefinition>;
   readonly proven: Entries<readonly string[]>;
   readonly lastDisks: Entries<readonly LastDisk[]>;
+  readonly diskRecords: Entries<DiskRecord>;
+  readonly startNumber: number;
   readonly earlierDevices: Entries<string>;
   readonly crashed: Entries<CrashedCopy>;
   readonly lastRoles: Entries<LastRoles>;
@@ -159,6 +173,8 @@ export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
     definitions: new Map(stored.definitions),
     proven: new Map(stored.proven),
     lastDisks: new Map(stored.lastDisks),
+    diskRecords: new Map(stored.diskRecords),
+    startNumber: stored.startNumber ?? 0,
     earlierDevices: new Map(stored.earlierDevices),
     crashed: new Map(stored.crashed),
     lastRoles: new Map(stored.lastRoles),
@@ -180,6 +196,8 @@ export function storedNotes({
   definitions,
   proven,
   lastDisks,
+  diskRecords,
+  startNumber,
   earlierDevices,
   crashed,
   lastRoles,
@@ -199,6 +217,8 @@ export function storedNotes({
     definitions: [...definitions],
     proven: [...proven],
     lastDisks: [...lastDisks],
+    diskRecords: [...diskRecords],
+    startNumber,
     earlierDevices: [...earlierDevices],
     crashed: [...crashed],
     lastRoles: [...lastRoles],

@@ -5,6 +5,12 @@ import type { OperationResult } from "@quorate/executor";
 import type { Command } from "./command.ts";
 import { noteCrash, noteWatch, pruneCrashes } from "./crashed-copies.ts";
 import { updateDepartures } from "./departure-rechecks.ts";
+import {
+  issueStartNumber,
+  noteDisabledDisk,
+  noteDiskRecord,
+  pruneDiskRecords,
+} from "./disk-records.ts";
 import { noteDoubt, noteProbe, pruneDoubts, pruneInconclusive } from "./doubtful-copies.ts";
 import { pruneEarlierDevices } from "./earlier-devices.ts";
 import { noteMigration, pruneFailedMigrations } from "./failed-migrations.ts";
@@ -46,6 +52,7 @@ export function updateNotes(replica: Replica, command: Command, before: Cib): vo
     );
     const ids = command.results.map(({ operation }) => operation.resource);
     dateLostRoles(replica, ids, command.atMs);
+    for (const id of ids) noteDisabledDisk(replica, id);
   }
   if (command.kind === "joined")
     noteResults(
@@ -53,6 +60,7 @@ export function updateNotes(replica: Replica, command: Command, before: Cib): vo
       { node: command.node, atMs: command.atMs, isClaim: true },
       command.history,
     );
+  if (command.kind === "transitionStarted") issueStartNumber(replica, command.atMs);
   if (command.kind === "fenceStarted" && command.action !== "on")
     noteFencedStops(replica, command.target);
   pruneFailedMigrations(replica);
@@ -62,6 +70,7 @@ export function updateNotes(replica: Replica, command: Command, before: Cib): vo
   pruneDoubts(replica);
   pruneDefinitions(replica);
   pruneLastDisks(replica);
+  pruneDiskRecords(replica);
   pruneCrashes(replica);
   pruneUses(replica);
   if ("atMs" in command) pruneLastRoles(replica, command.atMs);
@@ -80,6 +89,7 @@ function noteResults(
     noteDoubt(replica, node, result);
     noteDefinition(replica, node, result);
     noteDisk(replica, node, result);
+    noteDiskRecord(replica, source, result);
     noteUse(replica, node, result);
     noteCrash(replica, source, result);
     noteRole(replica, node, result);

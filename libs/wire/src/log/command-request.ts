@@ -91,6 +91,7 @@ export function cleanupToProto(command: Cleanup): CleanupHistoryProto {
     by,
     deletesHistory: command.deletesHistory === true,
     confirmsStop: command.confirmsStop === true,
+    acceptedUuid: command.acceptedUuid ?? null,
   };
 }
 
@@ -104,6 +105,7 @@ export function cleanupFromProto(proto: CleanupHistoryProto, atMs: WallMs): Clea
     by: proto.by,
     ...(proto.deletesHistory ? { deletesHistory: true } : {}),
     ...(proto.confirmsStop ? { confirmsStop: true } : {}),
+    ...(typeof proto.acceptedUuid === "string" && { acceptedUuid: proto.acceptedUuid }),
   };
 }
 

@@ -110,7 +110,9 @@ export function executorReplyFromProto(
     case "accepted":
       return { kind: "accepted", sequence: known.value.sequence };
     case "looked": {
-      const answers = known.value.answers.map((answer) => ({ ...answer, rc: answer.rc ?? null }));
+      const answers = known.value.answers.map(({ rc = null, disk = null, ...answer }) =>
+        disk === null ? { ...answer, rc } : { ...answer, rc, disk },
+      );
       return { kind: "looked", answers };
     }
     case "refused": {

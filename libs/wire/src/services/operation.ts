@@ -93,6 +93,7 @@ export function operationResultToProto(result: OperationResult): OperationResult
     queueMs: milliseconds(result.queueMs, inResult("queue_ms")),
     reload: result.reload === undefined ? null : reloadOf(result.reload),
     disk: result.disk ?? null,
+    diskNumber: result.diskNumber ?? null,
   };
 }
 
@@ -102,6 +103,7 @@ export function operationResultFromProto(
   const given = present(proto, inResult(""));
   const reload = given.reload ?? null;
   const disk = given.disk ?? null;
+  const diskNumber = given.diskNumber ?? null;
   return {
     operation: operationFromProto(given.operation),
     callId: given.callId,
@@ -114,6 +116,7 @@ export function operationResultFromProto(
     queueMs: given.queueMs,
     ...(reload === null ? {} : { reload: reloadOf(reload) }),
     ...(disk === null ? {} : { disk }),
+    ...(diskNumber === null ? {} : { diskNumber }),
   };
 }
 

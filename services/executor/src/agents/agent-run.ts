@@ -6,7 +6,14 @@ import {
   isDefinite,
   isFailure,
 } from "@quorate/executor";
-import { OCF_EXIT, diskReportIn, exitReason, briefErrorText, usesDisk } from "@quorate/ocf";
+import {
+  OCF_EXIT,
+  diskNumberIn,
+  diskReportIn,
+  exitReason,
+  briefErrorText,
+  usesDisk,
+} from "@quorate/ocf";
 import { type RunResult, type RunningProcess, groupAlive } from "@quorate/runtime";
 import { hangReport, hangSummary } from "./describe-hang.ts";
 import { type Missing, whatIsMissing } from "./missing-agent.ts";
@@ -101,7 +108,8 @@ export function processRun(
   const outcome = (result: RunResult): RunOutcome => {
     const said = outcomeOf(result, operation, code);
     const disk = usesDisk(operation.agent) ? diskReportIn(result.stdout) : null;
-    if (disk !== null) return { ...said, disk };
+    const diskNumber = disk === null ? null : diskNumberIn(result.stdout);
+    if (disk !== null) return { ...said, disk, ...(diskNumber !== null && { diskNumber }) };
     const noAgent = result.spawnError !== null && said.status === "done";
     return noAgent && operation.task === "stop" ? stopWithoutAgent(request, said.exitReason) : said;
   };

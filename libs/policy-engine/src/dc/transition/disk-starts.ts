@@ -10,15 +10,16 @@ import { usesDisk, uuidOf } from "@quorate/ocf";
 import { type Replica, lastDisk } from "@quorate/replica";
 import { type ActionId, type Graph, withPredecessors } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
+import { minimumFor, requiring } from "../../resource-state/disk-terms.ts";
 import { diskRuleOf, mountsOf } from "../../resource-state/held-mounts.ts";
 import type { DiskRequest, DiskRequests } from "./disk-requests.ts";
 import type { Grants } from "./grants.ts";
+import { type RecordContext, requiredDisk } from "./recorded-disks.ts";
 import { placeKey } from "../../snapshot/facts.ts";
 import { type HeldPlan, holdBack } from "../../planning/graph/hold-back.ts";
 import { withoutOptionalWaits } from "../../planning/graph/optional-orders.ts";
 
-export interface DiskContext {
-  readonly replica: Replica;
+export interface DiskContext extends RecordContext {
   readonly configuration: XmlElement;
   readonly grants: Grants;
   readonly diskRequests: DiskRequests;
@@ -55,12 +56,22 @@ export function withDiskGrants(
   const held = new Set<ActionId>();
   const refusals: Refusal[] = [];
   const expectations = starts.map((start) => expectationOf(start, context));
-  for (const { action, disk, request } of byPrecedence(expectations, graph, replica)) {
+  for (const { action, disk: expected, request } of byPrecedence(expectations, graph, replica)) {
     const { id, resource, node, meta } = action;
+    const required = requiredDisk(action, request?.disk, context);
+    if (required === "pending") {
+      held.add(id);
+      continue;
+    }
+    const disk = required === "any" ? expected : withRequiredUuid(expected, required.disk);
     const refusal = disk === undefined ? null : rule.check({ resource, node, disk }, taken);
     const isGranted = disk !== undefined && refusal === null && request?.isUnstable !== true;
     // Without a disk, the start only reads which one it needs
-    actions[id] = { ...action, meta: { ...meta, [DISK_META]: isGranted ? disk : NO_DISK } };
+    const grant = isGranted
+      ? { [DISK_META]: disk, ...minimumFor(replica, action, disk) }
+      : { [DISK_META]: NO_DISK };
+    const terms = required === "any" ? grant : { ...grant, ...requiring(required.disk) };
+    actions[id] = { ...action, meta: { ...meta, ...terms } };
     if (isGranted) taken.push({ resource, node, disk, basis: "planned" });
     if (isGranted || request === undefined) continue;
     if (refusal !== null) refusals.push(refusal);
@@ -78,6 +89,11 @@ export function withDiskGrants(
   };
   const options = { resources: replica, followers: "overtake" } as const;
   return { ...holdBack({ ...graph, actions }, [hold], options), refusals };
+}
+
+/** The agent refuses a disk with another UUID, so it does not matter who has that one. */
+function withRequiredUuid(expected: string | undefined, required: string): string {
+  return expected !== undefined && uuidOf(expected) === uuidOf(required) ? expected : required;
 }
 
 function expectationOf(

@@ -20,6 +20,7 @@ import type { HeldPlan } from "../../planning/graph/hold-back.ts";
 import type { HolderProbes } from "./holder-probes.ts";
 import { withOperationMarks } from "./operation-marks.ts";
 import { withProviderMarks } from "./provider-marks.ts";
+import { withProbeTerms } from "./recorded-disks.ts";
 import { withProbesFirst } from "./unverified-states.ts";
 
 export interface AdaptedPlan extends Reconciled {
@@ -89,8 +90,12 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     name: "grant disks",
     reason:
       "Two resources may name one file system. A start may mount only the one that it is " +
-      "granted, and waits while another resource has it.",
-    apply: (plan, context) => withHold(plan, withDiskGrants(plan, context)),
+      "granted, and waits while another resource has it. Starts and probes are told which one " +
+      "their resource has last had.",
+    apply(plan, context) {
+      const graph = withProbeTerms(plan.graph, context.replica);
+      return withHold(plan, withDiskGrants({ ...plan, graph }, context));
+    },
   },
   {
     name: "mark operations in doubt",

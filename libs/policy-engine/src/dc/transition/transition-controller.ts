@@ -52,6 +52,8 @@ import { type RunEnd, TransitionRun } from "./transition-run.ts";
 import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
 import { PendingNotifications } from "./pending-notifications.ts";
 import { DcInterlock, type SilentNodes } from "./dc-interlock.ts";
+import { DiskSurveys } from "./disk-surveys.ts";
+import { withStartNumber } from "../../resource-state/disk-terms.ts";
 import { DeletionWatch } from "./deletion-watch.ts";
 import { Settlement } from "./settlement.ts";
 import type { LastHeartbeats } from "../fencing/watchdog-countdown.ts";
@@ -108,6 +110,7 @@ export class TransitionController {
   readonly #publisher: PendingPublisher;
   #interlock: DcInterlock;
   #looks: Looks;
+  #diskSurveys: DiskSurveys;
   #settlement: Settlement;
   #run: TransitionRun | null = null;
   /** Running operations that are not part of the current transition. */
@@ -134,6 +137,7 @@ export class TransitionController {
     this.#publisher = new PendingPublisher(options.replica);
     this.#interlock = new DcInterlock(options.replica);
     this.#looks = this.#newLooks();
+    this.#diskSurveys = new DiskSurveys({ replica: options.replica, ...options.ports });
     this.#settlement = new Settlement(options.replica);
     this.#pendingNotifications = new PendingNotifications(options.replica);
   }
@@ -240,6 +244,7 @@ export class TransitionController {
     this.#series = new PlanSeries();
     this.#interlock = new DcInterlock(this.#options.replica);
     this.#looks = this.#newLooks();
+    this.#diskSurveys = new DiskSurveys({ replica: this.#options.replica, ...this.#options.ports });
     this.#settlement = new Settlement(this.#options.replica);
     this.#fencing.abandon();
     this.#unfencing.abandon();
@@ -288,6 +293,7 @@ export class TransitionController {
       ended,
       pendingNotifications: this.#pendingNotifications,
       found: this.#looks.findings.places,
+      diskSurveys: this.#diskSurveys,
     });
     if ("outdatedBy" in plan)
       return ports.requestDecision(`${textOf(plan.outdatedBy.operation)} ended`);
@@ -329,11 +335,11 @@ export class TransitionController {
         check: (action, key) => this.#interlock.check(action, key),
         hasLooked: (action, now) => this.#looks.allows(action, now.nowMs),
         command: (node, tag, body, now) => {
-          if (body.kind === "execute") {
-            this.#interlock.onSent(body.operation);
-            this.#looks.onSent({ ...body.operation, node });
-          }
-          ports.command(node, tag, body, now);
+          if (body.kind !== "execute") return ports.command(node, tag, body, now);
+          const operation = withStartNumber(body.operation, replica);
+          this.#interlock.onSent(operation);
+          this.#looks.onSent({ ...operation, node });
+          ports.command(node, tag, { ...body, operation }, now);
         },
         leave: (node, now) => this.#leave(node, now),
         fence: (action) => this.#fence(action),
@@ -378,6 +384,8 @@ export class TransitionController {
       ports.emit({ kind: "propose", command });
     const doubt = this.#interlock.advance(time);
     if (doubt !== null) this.#decideAgain(doubt, time);
+    const surveyed = this.#diskSurveys.advance(time.nowMs);
+    if (surveyed !== null) this.#decideAgain(`the nodes have read the disk of ${surveyed}`, time);
     const corrected = this.#run?.end === null ? awaitingProbes(this.#corrected, this.#run) : null;
     if (corrected !== null) this.#decideAgain(`the history of ${corrected} was deleted`, time);
     if (this.#deletions.outdatesPlan()) ports.requestDecision("a deleted resource stopped");
@@ -435,6 +443,7 @@ export class TransitionController {
   onApplied(command: Command, time: Time): void {
     if (command.kind === "results")
       for (const result of command.results) this.#looks.onResult(command.node, result, time.nowMs);
+    if (command.kind === "cleanup") this.#diskSurveys.forgetVerdicts();
     const why = this.#interlock.onApplied(command, time);
     if (why !== null) this.#decideAgain(why, time);
   }
@@ -442,12 +451,14 @@ export class TransitionController {
   /** Call when a client has changed the configuration. */
   onConfigured(): void {
     this.#looks.onChange();
+    this.#diskSurveys.forgetVerdicts();
   }
 
   onLooked(
     reply: { node: NodeName; token: number; answers: readonly LookAnswer[] },
     time: Time,
   ): void {
+    this.#diskSurveys.onAnswers(reply.node, reply.answers);
     const why = this.#looks.onAnswers(reply, time.nowMs);
     if (why !== null) this.#decideAgain(why, time);
   }
