@@ -1,5 +1,14 @@
 /** Runs the PVFS2 agent and the commands for its storage against a real policy-engine. */
-import { appendFileSync, cpSync, existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { freePorts } from "@quorate/fixtures/free-ports";
