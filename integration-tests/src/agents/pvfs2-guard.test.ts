@@ -52,6 +52,20 @@ const CASES: readonly AgentCase[] = [
     says: /stopped, because its disk has hardly any space for \/run\/mnt\/a/,
   },
   {
+    name: "a server that is then started by hand is guarded, and does not count as stopped",
+    steps: [
+      "start 0",
+      UNTIL_MEASURED,
+      leave(12),
+      `$ while test -e /proc/${GUARD}; do sleep 0.1; done`,
+      `$ ${STANDIN}/pvfs2-standin-server -p /run/pid -a one /run/fs.conf`,
+      monitor(0),
+      UNTIL_MEASURED,
+      leave(5),
+      UNTIL_STOPPED,
+    ],
+  },
+  {
     name: "the whole reserve applies again when files have been deleted",
     steps: [
       leave(4),

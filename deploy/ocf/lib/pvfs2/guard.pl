@@ -16,7 +16,9 @@ BEGIN {
 
 my $FULL = 65;
 my ($PAUSE_MS_MIN, $PAUSE_MS_MAX) = (40, 1_000);
-my $TERM_MS = 10_000;
+# The guard waits long for a hanging disk, because each attempt would leave a process behind.
+my ($CHECK_MS, $MEASURE_MS) = (2_000, 3_600_000);
+my ($TERM_MS, $REPORT_MS) = (10_000, 10_000);
 my $REPORT_ATTEMPTS_MAX = 86_400;
 # Writes fail a little before nothing is left. This is a share of the floor.
 my $EXHAUSTED_SHARE = 1 / 8;
@@ -29,7 +31,7 @@ my (%best, %reporter);
 exit($task eq 'watch' ? begin() : check());
 
 sub check {
-    my ($short) = grep { $_->{free} < $_->{floor} } supplies_of($<, @directories) or return 0;
+    my ($short) = grep { $_->{free} < $_->{floor} } supplies_of($CHECK_MS, $<, @directories) or return 0;
     print "the disk is full: no $short->{what}. Enlarge it, or see docs/recipes/pvfs2.md#a-full-disk\n";
     report('full');
     return $FULL;
@@ -52,7 +54,8 @@ sub begin {
     my ($user) = proc_text("$server->{task}/status") =~ /^Uid:\s+\d+\s+(\d+)/m;
     while (1) {
         my $is_last = $is_ending || !is_alive($server);
-        my $pause_ms = $is_last ? 0 : guard_supplies($server, supplies_of($user // 0, @directories));
+        my @supplies = $is_last ? () : supplies_of($MEASURE_MS, $user // 0, @directories);
+        my $pause_ms = guard_supplies($server, @supplies);
         report('refused') if $has_logged_refusal->() || grep { is_read_only($_) } @directories;
         return 0 if $is_last;
         pause_ms($pause_ms) if !$is_ending;
@@ -98,7 +101,7 @@ sub report {
     detach();
     $SIG{TERM} = 'DEFAULT';
     for (1 .. $REPORT_ATTEMPTS_MAX) {
-        my ($code) = in_child($TERM_MS, sub { (request('fault', $fault))[0] eq 'ok' ? 0 : 1 });
+        my ($code) = in_child($REPORT_MS, sub { (request('fault', $fault))[0] eq 'ok' ? 0 : 1 });
         last if ($code // 1) == 0 || !-d ($ENV{HA_RSCTMP} // '');
         pause_ms($PAUSE_MS_MAX);
     }

@@ -13,13 +13,12 @@ my $INODES_MAX = 16_384;
 my ($BYTES_PER_MS, $INODES_PER_MS) = (2 * $MIB, 10);
 # ext4 reports these blocks as free, but refuses them even to root. Source: ext4(5), resv_clusters.
 my ($KEPT_SHARE, $KEPT_BLOCKS_MAX) = (1 / 50, 4_096);
-my $MEASURE_MS = 2_000;
 
 # Returns the supplies of the directories that can be measured, for a server that runs as $user.
 sub supplies_of {
-    my ($user, @directories) = @_;
+    my ($limit_ms, $user, @directories) = @_;
     return if !@directories;
-    my (undef, $text) = run_program($MEASURE_MS, 'stat', '-f', '-c', '%S %b %f %a %c %d %n', '--', @directories);
+    my (undef, $text) = run_program($limit_ms, 'stat', '-f', '-c', '%S %b %f %a %c %d %n', '--', @directories);
     return map { supplies_in($user, split / /, $_, 7) } $text =~ /^((?:\d+ ){6}.+)/mg;
 }
 

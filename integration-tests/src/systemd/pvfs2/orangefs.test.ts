@@ -629,7 +629,7 @@ async function pidOf(server: number, node: string): Promise<string> {
 async function repair(): Promise<void> {
   for (const lun of site.luns) lun.setDead(false);
   await untilBooted();
-  const { nodes, failedOperations, conditions: found = [] } = await site.cluster.status();
+  const { nodes, failedOperations, conditions: found } = await site.cluster.status();
   for (const { resource } of found.filter(({ kind }) => kind === "pvfs2-disk"))
     await quorate(`pvfs2 acknowledge ${resource}`);
   const run = await site.cluster.client("node1").getRun();
