@@ -202,6 +202,7 @@ export { type Plan, assumptionsOf, planTransition } from "./planning/plan-transi
 export { factsOf, withFacts } from "./snapshot/facts.ts";
 export { hasNewOperations } from "./planning/settle.ts";
 export { PlanSeries } from "./dc/transition/plan-series.ts";
+export { DiskSurveys } from "./dc/transition/disk-surveys.ts";
 export { Grants } from "./dc/transition/grants.ts";
 export { explainWithHolds } from "./explain/explain-with-holds.ts";
 export { leaveHolds } from "./preview/leave-holds.ts";

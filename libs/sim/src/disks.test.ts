@@ -1,70 +1,17 @@
 /** Two resources name one file system. The judge of the site fails a run that mounts it twice. */
-import { heldUuids } from "@quorate/replica";
+import { LOWEST_LEVEL } from "@quorate/core";
 import { expect, test } from "vitest";
-import { conditionsOn } from "./checks/conditions.ts";
-import { calmWorld } from "./sites/calm-run.ts";
-import { SiteWorkload } from "./sites/site-workload.ts";
-import type { Site } from "./sites/site.ts";
+import { servers } from "./directed/disk-servers.ts";
+
+/** Without records, a resource takes whatever its device leads to. */
+const UNRECORDED = { featureLevel: LOWEST_LEVEL };
 
 const order = (first: string, then: string, kind: string): string =>
   `<rsc_order id="${first}-${then}" first="${first}" then="${then}" kind="${kind}"/>`;
 
-/** `a` has lun0 on n1, and `b` has lun1 on n2. */
-function servers({ constraints = [], ...options }: Partial<Site> = {}, devices = ["lun0", "lun1"]) {
-  const ids = ["a", "b", "c", "d"].slice(0, devices.length);
-  const site: Site = {
-    kind: "scripted",
-    nodes: 3,
-    resources: ids.map((id, at) => ({
-      id,
-      agent: "Filesystem",
-      workMs: 500,
-      parameters: { device: devices[at]! },
-    })),
-    constraints: [
-      ...ids.map(
-        (id, at) =>
-          `<rsc_location id="${id}-home" rsc="${id}" node="n${(at % 3) + 1}" score="50"/>`,
-      ),
-      ...constraints,
-    ],
-    script: [],
-    ...options,
-  };
-  const world = calmWorld(site, 1, null);
-  const workload = new SiteWorkload(world, site);
-  const nodes = [...world.nodes.values()];
-  /** The agents' calls other than probes and monitors, and their requests for disks. */
-  const calls: string[] = [];
-  const note = world.note.bind(world);
-  world.note = (text) => {
-    const call = /^ {2}(?:> ((?:start|stop) of \S+ on \S+)|(\S+ on \S+ asks))/.exec(text);
-    if (call !== null) calls.push(call[1] ?? call[2]!);
-    note(text);
-  };
-  const run = (ms: number, ...lines: string[]): void => {
-    for (const line of lines) workload.type(line);
-    world.run(world.queue.nowMs + ms);
-  };
-  for (const node of nodes) node.powerOn();
-  run(10_000);
-  calls.length = 0;
-  const first = () => nodes.find(({ powered }) => powered)!;
-  return {
-    world,
-    judge: workload.judge,
-    calls,
-    run,
-    on: (id: string) => nodes.filter(({ active }) => active.has(id)).map(({ name }) => name),
-    uuids: (id: string) => heldUuids(first().engine!.replica, id),
-    conditions: () => conditionsOn(first()).filter(({ severity }) => severity !== "info"),
-    eventTypes: () => new Set(world.recipients.received.map(({ event }) => event.type)),
-  };
-}
-
 /** The servers of a cluster that had them before it counted disks, as its store records. */
 function upgradedServers(devices: string[]) {
-  const made = servers({}, devices);
+  const made = servers(UNRECORDED, devices);
   for (const { engine } of made.world.nodes.values())
     for (const [at, id] of ["a", "b"].entries())
       engine!.replica.notes.earlierDevices.set(id, devices[at]!);
@@ -92,7 +39,7 @@ test("a mistyped device holds the start, harms nothing, and resumes when it is c
 });
 
 test("a held start resumes when the holder stops, and when its device leads elsewhere", () => {
-  const { run, on, uuids } = servers();
+  const { run, on, uuids } = servers(UNRECORDED);
   run(3_000, "swap-links lun0 lun1", "restart-resource a");
   expect(on("a")).toEqual([]);
   run(20_000, "restore-links");
@@ -131,10 +78,10 @@ test.each([
 });
 
 test.each([
-  { name: "their devices", lines: ["swap-devices a lun0 b lun1"] },
-  { name: "the links", lines: ["swap-links lun0 lun1", "restart-resource a"] },
-])("two ordered resources exchange their disks after a swap of $name", ({ lines }) => {
-  const { run, uuids } = servers({ constraints: [order("a", "b", "Mandatory")] });
+  { name: "their devices", site: {}, lines: ["swap-devices a lun0 b lun1"] },
+  { name: "the links", site: UNRECORDED, lines: ["swap-links lun0 lun1", "restart-resource a"] },
+])("two ordered resources exchange their disks after a swap of $name", ({ site, lines }) => {
+  const { run, uuids } = servers({ ...site, constraints: [order("a", "b", "Mandatory")] });
   run(6_000, ...lines);
   expect([uuids("a"), uuids("b")]).toEqual([["lun1"], ["lun0"]]);
 });

@@ -3,7 +3,7 @@ import type { NodeName } from "@quorate/core";
 import { DISK_META, NO_DISK, type Operation } from "@quorate/executor";
 import { usesDisk } from "@quorate/ocf";
 import { type Replica, holdersOf } from "@quorate/replica";
-import { minimumFor } from "../resource-state/disk-terms.ts";
+import { bindingRecord, minimumFor, requiring } from "../resource-state/disk-terms.ts";
 
 export function withHeldDisk(operation: Operation, replica: Replica, node: NodeName): Operation {
   const { task, agent, resource, meta } = operation;
@@ -13,5 +13,7 @@ export function withHeldDisk(operation: Operation, replica: Replica, node: NodeN
   );
   const disk = holder?.disks?.at(-1);
   const minimum = disk === undefined ? {} : minimumFor(replica, operation, disk);
-  return { ...operation, meta: { ...meta, [DISK_META]: disk ?? NO_DISK, ...minimum } };
+  const record = bindingRecord(replica, operation);
+  const terms = { ...minimum, ...(record && requiring(record.disk)) };
+  return { ...operation, meta: { ...meta, [DISK_META]: disk ?? NO_DISK, ...terms } };
 }

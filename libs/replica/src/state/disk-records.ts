@@ -75,10 +75,20 @@ export function seedDiskRecords(replica: Replica): void {
 /** Call after a command that may have removed or disabled a primitive, or ended its holder. */
 export function pruneDiskRecords(replica: Replica): void {
   const { notes, cib, ledger } = replica;
-  for (const id of notes.diskRecords.keys()) {
+  for (const [id, record] of notes.diskRecords) {
     if (configuredDevices(cib).has(id)) noteDisabledDisk(replica, id);
-    else if (holdersOf(ledger, id).length === 0) notes.diskRecords.delete(id);
+    else {
+      passOn(replica, record);
+      if (holdersOf(ledger, id).length === 0) notes.diskRecords.delete(id);
+    }
   }
+}
+
+/** A primitive that has the `device` of a deleted one may be that one under a new name. */
+function passOn({ notes, cib }: Replica, record: DiskRecord): void {
+  for (const [id, { values }] of configuredDevices(cib))
+    if (!notes.diskRecords.has(id) && values.includes(record.device))
+      notes.diskRecords.set(id, record);
 }
 
 export function noteDisabledDisk({ notes, cib, ledger }: Replica, id: ResourceId): void {

@@ -1,7 +1,9 @@
 /** The deliberate bugs that only the commands of a site expose. */
+import { DISK_MINIMUM_META, DISK_REQUIRED_META } from "@quorate/executor";
 import { DiskRule, Interlock } from "@quorate/interlock";
-import { GRAPH_PASSES, Grants, PlanSeries } from "@quorate/policy-engine";
+import { DiskSurveys, GRAPH_PASSES, Grants, PlanSeries } from "@quorate/policy-engine";
 import type { Command, Replica } from "@quorate/replica";
+import type { Action, Graph } from "@quorate/transition";
 import { type Undo, replace, together } from "./patch-methods.ts";
 
 export type SiteMutation =
@@ -14,7 +16,12 @@ export type SiteMutation =
   | "grants-ignored"
   | "copies-unchecked"
   | "users-unchecked"
-  | "disks-unchecked";
+  | "disks-unchecked"
+  | "uuid-unchecked"
+  | "older-copy-unchecked"
+  | "replacement-unsurveyed"
+  | "holder-unnoticed"
+  | "stall-fails-monitor";
 
 interface SiteFault {
   readonly fault: string;
@@ -79,6 +86,23 @@ export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
     fault: "the interlock lets two resources mount one file system",
     patch: () => replace(DiskRule, "check", () => () => null),
   },
+  "uuid-unchecked": {
+    ...OF_SITES,
+    fault: "a start may mount another file system than the recorded one",
+    patch: () => withoutDiskTerm(DISK_REQUIRED_META),
+  },
+  "older-copy-unchecked": {
+    ...OF_SITES,
+    fault: "a start may mount an older copy of its file system",
+    patch: () => withoutDiskTerm(DISK_MINIMUM_META),
+  },
+  "replacement-unsurveyed": {
+    ...OF_SITES,
+    fault: "after a disable, any new file system is accepted",
+    patch: () => replace(DiskSurveys, "verdictOn", () => () => "confirmed"),
+  },
+  "holder-unnoticed": { ...OF_SITES, fault: "the agent ignores a program that holds its disk" },
+  "stall-fails-monitor": { ...OF_SITES, fault: "the agent's monitor fails if its disk hangs" },
 };
 
 /** Call before a replica applies a command. Returns the command to apply. */
@@ -106,14 +130,29 @@ function withoutCopyRule(): Undo {
 }
 
 function withoutWaitForProbes(tasks: readonly string[]): Undo {
-  const pass = GRAPH_PASSES.find(({ name }) => name === "wait for probes")!;
+  return withChangedActions("wait for probes", (action, before) =>
+    tasks.includes(action.task) ? before.actions[action.id]! : action,
+  );
+}
+
+function withoutDiskTerm(name: string): Undo {
+  return withChangedActions("grant disks", (action) => {
+    const { [name]: _term, ...meta } = action.meta;
+    return { ...action, meta };
+  });
+}
+
+/** `change` gets each action that the pass returns, and the graph that it was given. */
+function withChangedActions(
+  passName: string,
+  change: (action: Action, before: Graph) => Action,
+): Undo {
+  const pass = GRAPH_PASSES.find(({ name }) => name === passName)!;
   const original = pass.apply;
   const apply: typeof original = (plan, context) => {
     const next = original(plan, context);
     if (!("graph" in next)) return next;
-    const actions = next.graph.actions.map((action) =>
-      tasks.includes(action.task) ? plan.graph.actions[action.id]! : action,
-    );
+    const actions = next.graph.actions.map((action) => change(action, plan.graph));
     return { ...next, graph: { ...next.graph, actions } };
   };
   Object.assign(pass, { apply });

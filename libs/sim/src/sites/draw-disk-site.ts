@@ -1,10 +1,11 @@
 /**
  * Draws a site of file servers, each with a disk of its own. The administrator mistypes and swaps
- * devices, and formats disks anew, while the servers move and fail.
+ * devices, and formats, copies and restores disks, while the servers move and fail. Some sites only
+ * have a disk that fsck holds, or a stall of all disks.
  */
 import { LOWEST_LEVEL } from "@quorate/core";
 import { Dice } from "./dice.ts";
-import { COPY } from "./site-disks.ts";
+import { COPY } from "./site-luns.ts";
 import { type Site, type SitePrimitive, type SiteResource, nodeNames } from "./site.ts";
 
 interface Server {
@@ -31,7 +32,14 @@ export function drawDiskSite(seed: number, wanted?: number): Site {
   const dice = new Dice(seed ^ 0xd15c_517e);
   const kind = wanted === undefined && dice.percent(30) ? "faults" : "scripted";
   const nodes = wanted ?? dice.oneOf(kind === "faults" ? [3, 3, 5] : [2, 3, 3, 4]);
-  const servers = Array.from({ length: dice.oneOf([2, 2, 3, 4]) }, (_, at) => drawServer(dice, at));
+  const prefix = dice.percent(30) ? "vd" : "lun";
+  const count = dice.oneOf([2, 2, 3, 4]);
+  const servers = Array.from({ length: count }, (_, at) => drawServer(dice, prefix, at));
+  const resources = servers.map(({ top }) => top);
+  if (kind === "scripted" && dice.percent(20)) {
+    const script = scriptOf(drawQuietEpisode(dice, dice.oneOf(servers), nodes));
+    return { kind, nodes, resources, constraints: [], script };
+  }
   const isOld = kind === "scripted" && dice.percent(15);
   const lines: Line[] = isOld ? [[STARTED_MS / 2, "upgrade-finish"]] : [];
   const episodes = dice.oneOf([1, 2]);
@@ -44,15 +52,38 @@ export function drawDiskSite(seed: number, wanted?: number): Site {
     kind,
     nodes,
     ...(isOld ? { featureLevel: LOWEST_LEVEL } : {}),
-    resources: servers.map(({ top }) => top),
+    resources,
     constraints: drawOrders(dice, servers),
-    script: lines.toSorted(([a], [b]) => a - b).map((line) => line.join(" ")),
+    script: scriptOf(lines),
   };
 }
 
-function drawServer(dice: Dice, number: number): Server {
+function scriptOf(lines: readonly Line[]): readonly string[] {
+  return lines.toSorted(([a], [b]) => a - b).map((line) => line.join(" "));
+}
+
+/**
+ * These have no other moves. A stop in a stall does get its node fenced, and no look can find a
+ * program that takes a disk just before its mount.
+ */
+function drawQuietEpisode(dice: Dice, { top, device }: Server, nodes: number): readonly Line[] {
+  const node = dice.oneOf(nodeNames(nodes));
+  const beside = dice.oneOf([`cleanup ${top.id}`, "change-dc", `restart policy-engine ${node}`]);
+  const fromMs = 3 * STARTED_MS;
+  const lines: readonly Line[] = dice.percent(50)
+    ? [[fromMs, `stall-disks ${LASTING_MS}`]]
+    : [
+        [STARTED_MS, `disable ${top.id}`],
+        [fromMs - 1_000, `hold-disk ${device} ${node}`],
+        [fromMs, `enable ${top.id}`],
+      ];
+  const besideMs = fromMs + dice.below(10_000);
+  return [...lines, [besideMs, beside], [fromMs + LASTING_MS, "release-disks"]];
+}
+
+function drawServer(dice: Dice, prefix: string, number: number): Server {
   const isCopy = number === 2 && dice.percent(40);
-  const device = isCopy ? `lun0${COPY}` : `lun${number}`;
+  const device = isCopy ? `${prefix}0${COPY}` : `${prefix}${number}`;
   const parameters = { device, ...(isCopy ? { uuid_is_shared: "true" } : {}) };
   const id = `fs${number}`;
   const mount: SitePrimitive = { id, agent: "Filesystem", workMs: dice.oneOf(WORK_MS), parameters };
@@ -76,6 +107,10 @@ function drawEpisode(
 ): readonly Line[] {
   const one = dice.oneOf(servers);
   const other = dice.oneOf(servers.filter((server) => server !== one));
+  const node = dice.oneOf(nodeNames(nodes));
+  const elsewhere = dice.oneOf(nodeNames(nodes).filter((name) => name !== node));
+  const { id } = one.top;
+  const loss = `${kind === "faults" ? `crash ${one.mount}` : "power-cut"} home:${one.mount}`;
   const slips = [
     [`mistype-device ${one.mount} ${other.device}`],
     [
@@ -89,7 +124,18 @@ function drawEpisode(
       `crash ${one.mount} home:${one.mount}`,
       "restore-links",
     ],
-    [`disable ${one.top.id}`, `format ${one.device}`, `enable ${one.top.id}`],
+    [`disable ${id}`, `format ${one.device}`, `enable ${id}`],
+    [`link-local-disk ${one.device} ${node}`, `move ${id} ${node}`, `clear ${id}`],
+    [`link-local-disk ${one.device} spare:${one.mount}`, `restart-resource ${id}`, loss],
+    [`disable ${id}`, `roll-back-disk ${one.device}`, `enable ${id}`, `accept-disk ${one.mount}`],
+    ...[`move ${id} ${elsewhere}`, kind === "faults" ? loss : `power-cut ${node}`].map((last) => [
+      `disable ${id}`,
+      `move ${id} ${node}`,
+      `copy-disk ${one.device} ${node}`,
+      `enable ${id}`,
+      last,
+      `clear ${id}`,
+    ]),
   ];
   const soon = (): number => dice.below(dice.oneOf([300, 1_500, 4_000]));
   const lines: Line[] = [];

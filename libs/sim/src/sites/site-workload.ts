@@ -1,6 +1,6 @@
 /** Connects a site's agents, administrator and judge to a simulated cluster. */
 import { type Cib, type DcWork, type XmlElement, configurationOf, leasedMoves } from "@quorate/cib";
-import { LOOK_LEVEL, type NodeName, assert } from "@quorate/core";
+import { DISK_RECORDS_LEVEL, LOOK_LEVEL, type NodeName, assert } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { Engine } from "@quorate/policy-engine";
 import { type Replica, transientAttribute } from "@quorate/replica";
@@ -212,6 +212,7 @@ export class SiteWorkload implements Workload {
     this.#followUntying();
     this.#followNodes(replica);
     if (replica.featureLevel >= LOOK_LEVEL) this.judge.onLooksEnabled();
+    this.#disks.isGuarded = replica.featureLevel >= DISK_RECORDS_LEVEL;
     if (this.#worksByHand) this.#followReach();
   }
 
@@ -274,6 +275,7 @@ export class SiteWorkload implements Workload {
     this.judge.onConfiguration(configuration);
     this.#agents.onTiesChanged();
     this.#hands.onConfiguration();
+    this.#disks.continuity.onConfiguration(configuration);
     if (this.judge.hasFormerUses) this.#untiedInEpoch ??= replica.cib.version.epoch;
     if (this.#configurations.length > 0 || this.judge.rules.primitives.size > 0)
       this.#configurations.push(configuration);

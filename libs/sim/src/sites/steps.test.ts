@@ -43,6 +43,7 @@ test("every step is drawn", () => {
   const special = Array.from({ length: 50 }, (_, seed) => [
     drawPairedSite(seed),
     drawDiskSite(seed),
+    drawDiskSite(seed + 50),
     drawCarelessSite(seed),
     drawCarelessSite(seed + 50),
   ])

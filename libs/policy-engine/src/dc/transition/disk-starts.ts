@@ -10,11 +10,11 @@ import { usesDisk, uuidOf } from "@quorate/ocf";
 import { type Replica, lastDisk } from "@quorate/replica";
 import { type ActionId, type Graph, withPredecessors } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
-import { minimumFor, requiring } from "../../resource-state/disk-terms.ts";
+import { minimumFor } from "../../resource-state/disk-terms.ts";
 import { diskRuleOf, mountsOf } from "../../resource-state/held-mounts.ts";
 import type { DiskRequest, DiskRequests } from "./disk-requests.ts";
 import type { Grants } from "./grants.ts";
-import { type RecordContext, requiredDisk } from "./recorded-disks.ts";
+import { type RecordContext, candidateFor } from "./recorded-disks.ts";
 import { placeKey } from "../../snapshot/facts.ts";
 import { type HeldPlan, holdBack } from "../../planning/graph/hold-back.ts";
 import { withoutOptionalWaits } from "../../planning/graph/optional-orders.ts";
@@ -58,20 +58,19 @@ export function withDiskGrants(
   const expectations = starts.map((start) => expectationOf(start, context));
   for (const { action, disk: expected, request } of byPrecedence(expectations, graph, replica)) {
     const { id, resource, node, meta } = action;
-    const required = requiredDisk(action, request?.disk, context);
-    if (required === "pending") {
+    const candidate = candidateFor(action, { expected, isRead: request !== undefined }, context);
+    if (candidate === "pending") {
       held.add(id);
       continue;
     }
-    const disk = required === "any" ? expected : withRequiredUuid(expected, required.disk);
+    const { disk, requirement } = candidate;
     const refusal = disk === undefined ? null : rule.check({ resource, node, disk }, taken);
     const isGranted = disk !== undefined && refusal === null && request?.isUnstable !== true;
     // Without a disk, the start only reads which one it needs
     const grant = isGranted
       ? { [DISK_META]: disk, ...minimumFor(replica, action, disk) }
       : { [DISK_META]: NO_DISK };
-    const terms = required === "any" ? grant : { ...grant, ...requiring(required.disk) };
-    actions[id] = { ...action, meta: { ...meta, ...terms } };
+    actions[id] = { ...action, meta: { ...meta, ...grant, ...requirement } };
     if (isGranted) taken.push({ resource, node, disk, basis: "planned" });
     if (isGranted || request === undefined) continue;
     if (refusal !== null) refusals.push(refusal);
@@ -89,11 +88,6 @@ export function withDiskGrants(
   };
   const options = { resources: replica, followers: "overtake" } as const;
   return { ...holdBack({ ...graph, actions }, [hold], options), refusals };
-}
-
-/** The agent refuses a disk with another UUID, so it does not matter who has that one. */
-function withRequiredUuid(expected: string | undefined, required: string): string {
-  return expected !== undefined && uuidOf(expected) === uuidOf(required) ? expected : required;
 }
 
 function expectationOf(
