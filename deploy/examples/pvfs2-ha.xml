@@ -31,14 +31,14 @@
     <nodes/>
     <resources>
       <group id="server0">
-        <primitive id="server0_address" class="ocf" provider="heartbeat" type="IPaddr2">
+        <primitive id="server0_address" class="ocf" provider="quorate" type="IPaddr2">
           <instance_attributes id="server0_address-parameters">
             <nvpair id="server0_address-ip" name="ip" value="192.168.0.1"/>
             <nvpair id="server0_address-netmask" name="cidr_netmask" value="24"/>
           </instance_attributes>
           <operations><op id="server0_address-monitor" name="monitor" interval="10s" timeout="20s"/></operations>
         </primitive>
-        <primitive id="server0_fs" class="ocf" provider="heartbeat" type="Filesystem">
+        <primitive id="server0_fs" class="ocf" provider="quorate" type="Filesystem">
           <instance_attributes id="server0_fs-parameters">
             <nvpair id="server0_fs-device" name="device" value="/dev/fooa1"/>
             <nvpair id="server0_fs-directory" name="directory" value="/san_mounta1"/>
@@ -61,14 +61,14 @@
         </primitive>
       </group>
       <group id="server1">
-        <primitive id="server1_address" class="ocf" provider="heartbeat" type="IPaddr2">
+        <primitive id="server1_address" class="ocf" provider="quorate" type="IPaddr2">
           <instance_attributes id="server1_address-parameters">
             <nvpair id="server1_address-ip" name="ip" value="192.168.0.2"/>
             <nvpair id="server1_address-netmask" name="cidr_netmask" value="24"/>
           </instance_attributes>
           <operations><op id="server1_address-monitor" name="monitor" interval="10s" timeout="20s"/></operations>
         </primitive>
-        <primitive id="server1_fs" class="ocf" provider="heartbeat" type="Filesystem">
+        <primitive id="server1_fs" class="ocf" provider="quorate" type="Filesystem">
           <instance_attributes id="server1_fs-parameters">
             <nvpair id="server1_fs-device" name="device" value="/dev/foob1"/>
             <nvpair id="server1_fs-directory" name="directory" value="/san_mountb1"/>
@@ -91,14 +91,14 @@
         </primitive>
       </group>
       <group id="server2">
-        <primitive id="server2_address" class="ocf" provider="heartbeat" type="IPaddr2">
+        <primitive id="server2_address" class="ocf" provider="quorate" type="IPaddr2">
           <instance_attributes id="server2_address-parameters">
             <nvpair id="server2_address-ip" name="ip" value="192.168.0.3"/>
             <nvpair id="server2_address-netmask" name="cidr_netmask" value="24"/>
           </instance_attributes>
           <operations><op id="server2_address-monitor" name="monitor" interval="10s" timeout="20s"/></operations>
         </primitive>
-        <primitive id="server2_fs" class="ocf" provider="heartbeat" type="Filesystem">
+        <primitive id="server2_fs" class="ocf" provider="quorate" type="Filesystem">
           <instance_attributes id="server2_fs-parameters">
             <nvpair id="server2_fs-device" name="device" value="/dev/fooc1"/>
             <nvpair id="server2_fs-directory" name="directory" value="/san_mountc1"/>
@@ -121,14 +121,14 @@
         </primitive>
       </group>
       <group id="server3">
-        <primitive id="server3_address" class="ocf" provider="heartbeat" type="IPaddr2">
+        <primitive id="server3_address" class="ocf" provider="quorate" type="IPaddr2">
           <instance_attributes id="server3_address-parameters">
             <nvpair id="server3_address-ip" name="ip" value="192.168.0.4"/>
             <nvpair id="server3_address-netmask" name="cidr_netmask" value="24"/>
           </instance_attributes>
           <operations><op id="server3_address-monitor" name="monitor" interval="10s" timeout="20s"/></operations>
         </primitive>
-        <primitive id="server3_fs" class="ocf" provider="heartbeat" type="Filesystem">
+        <primitive id="server3_fs" class="ocf" provider="quorate" type="Filesystem">
           <instance_attributes id="server3_fs-parameters">
             <nvpair id="server3_fs-device" name="device" value="/dev/food1"/>
             <nvpair id="server3_fs-directory" name="directory" value="/san_mountd1"/>

@@ -72,6 +72,16 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
     await runAsRoot(other, "systemctl enable --now nginx");
     const { stdout } = await cluster.machine("node1").run("quorate preflight");
     expect(stdout).toContain("systemctl disable --now nginx.service");
+    await expect
+      .poll(
+        () =>
+          cluster
+            .machine("node1")
+            .run("quorate health")
+            .then((result) => result.stdout),
+        { timeout: MINUTES, interval: 1_000 },
+      )
+      .toContain("boot-start");
     await runAsRoot(other, "systemctl disable nginx && quorate resource cleanup server");
     const events = (): Promise<string> => runAsRoot("node1", "quorate events");
     await expect

@@ -19,3 +19,5 @@ export { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
 export { cloneMetaFor } from "./clone-meta.ts";
 export { pvfs2Warnings } from "./pvfs2-warnings.ts";
 export type { RememberedMetaData } from "./remembered-meta-data.ts";
+export { chooseHeartbeatAgents } from "./heartbeat-agents.ts";
+export { type AgentUse, ownAgentFor } from "./preferred-agent.ts";

@@ -1,7 +1,4 @@
-/**
- * Warns if systemd on this machine starts a resource's daemon at boot, outside the cluster's
- * control, or if the resource's unit is unfit for a cluster.
- */
+/** Warns if a resource's unit on this machine is unfit for a cluster. */
 import { type XmlElement, attribute, definitionsOf } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { inspectUnits } from "@quorate/machine/agents";
@@ -22,18 +19,12 @@ export async function unitWarnings(
     const [definition = resource] = definitionsOf(root, [resource]);
     const standard = attribute(definition, "class") ?? "";
     const type = attribute(definition, "type") ?? "";
-    const { enabled, hazards } = await inspectUnits({ standard, type }, runProcess, etcDirectory);
-    const texts = [
-      ...enabled.map(
-        (unit) =>
-          `${unit} is enabled on this machine. A node that boots starts a second copy, and the ` +
-          `cluster then restarts the resource. Run on every node: systemctl disable --now ${unit}`,
-      ),
-      ...hazards.map(
-        ({ text, remedy, isForEveryNode }) =>
-          `${text}. ${isForEveryNode ? "On every node" : "To fix this"}: ${remedy}`,
-      ),
-    ];
+    if (standard === "ocf") continue;
+    const [found] = await inspectUnits([{ standard, type }], runProcess, etcDirectory);
+    const texts = found!.hazards.map(
+      ({ text, remedy, isForEveryNode }) =>
+        `${text}. ${isForEveryNode ? "On every node" : "To fix this"}: ${remedy}`,
+    );
     for (const text of texts) {
       const message = `${attribute(resource, "id")}: ${text}`;
       issues.push({ severity: "warning", path: "", place: resource.place, message });

@@ -145,6 +145,7 @@ export { countElements } from "./xml/count-elements.ts";
 export { differenceOf, withDifference } from "./xml/tree-difference.ts";
 export type { TreeDifference } from "./xml/tree-difference.ts";
 export type { Cib, CibError, CibOperation, CibSection, CibVersion, XmlElement } from "./types.ts";
+export { heartbeatNamed } from "./upgrade/heartbeat-names.ts";
 export { upgradeFragment } from "./upgrade/upgrade-fragment.ts";
 export { CLUSTER_OPTION_CHANGES, HEARTBEAT_META_NAMES } from "./upgrade/upgrade-names.ts";
 export { PACEMAKER_3_SCHEMA, withPacemaker3Defaults } from "./upgrade/convert-pacemaker-3.ts";

@@ -156,7 +156,7 @@ warning /cib/configuration/crm_config 5:5
 warning /cib/configuration/crm_config 5:5
   placement-strategy was not set: set to balanced so that idle spare nodes are chosen first, as in Heartbeat 2
 warning /cib/configuration/resources/group[@id="files"]/primitive[@id="files-disk"] 28:9
-  ocf:external:Filesystem is kept; on nodes without that script it is mapped to ocf:heartbeat:Filesystem
+  without the script ocf:external:Filesystem, a new resource gets ocf:quorate:Filesystem if that supports its parameters, and any other is mapped to ocf:heartbeat:Filesystem
 warning /cib/configuration/crm_config/cluster_property_set[@id="cib-bootstrap-options"]/nvpair[@id="o3"] 10:11
   default_resource_stickiness=50 became resource-stickiness=50 in rsc_defaults
 warning /cib/configuration/crm_config/cluster_property_set[@id="cib-bootstrap-options"]/nvpair[@id="o4"] 11:11

@@ -40,7 +40,9 @@ import {
   issueFromProto,
   keyProgressFromProto,
   preflightReportFromProto,
+  type BootSubject,
   type DeviceReport,
+  bootSubjectToProto,
   deviceReportFromProto,
   type CibOperation,
   type CibSection,
@@ -232,8 +234,11 @@ export interface QuorateClient
   rotateKeys(request: { begin: boolean; by: string }): Promise<readonly KeyProgress[]>;
   /** Runs the preflight checks on all nodes, which takes up to a minute. */
   preflight(): Promise<PreflightReport>;
-  /** Asks the nodes which of these block devices they lack. */
-  findDevices(names: readonly string[]): Promise<readonly DeviceReport[]>;
+  /** Asks the nodes which block devices they lack, and which resources they start at boot. */
+  findDevices(
+    names: readonly string[],
+    resources?: readonly BootSubject[],
+  ): Promise<readonly DeviceReport[]>;
   /**
    * Tests fencing by reading every node's power status through all fence devices, or only through
    * `device`. No node is powered off or on.
@@ -335,8 +340,8 @@ export function connectClient(options: ClientOptions): QuorateClient {
     async preflight() {
       return preflightReportFromProto(await unaryCall(preflight, "preflight", {}, limits.fence));
     },
-    async findDevices(names) {
-      const request = { names: [...names] };
+    async findDevices(names, resources = []) {
+      const request = { names: [...names], resources: resources.map(bootSubjectToProto) };
       const { reports } = await unaryCall(preflight, "findDevices", request, limits.change);
       return reports.map(deviceReportFromProto);
     },

@@ -406,6 +406,14 @@ export const OF_DC = {
     accept: "possible",
     legacy: "none",
   },
+  "boot-start": {
+    about: "An enabled unit, or a line of /etc/fstab, starts a resource when a node boots",
+    summary: "A node that boots can start {resource} outside the cluster: {cause}",
+    remedy: "{fix}",
+    evidence: "checked",
+    accept: "possible",
+    legacy: "none",
+  },
   "guest-migration": {
     summary: "Guests cannot migrate to {node} from {sources}: {cause}",
     remedy: "Repair libvirt there, or the access to it, then run `{command}`",

@@ -2,20 +2,15 @@
 import { type DocumentPair, attribute, changedResources, makeCib, resourcesOf } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { mayRunOn } from "./preflight/allowed-nodes.ts";
+import type { Fact } from "./preflight/node-facts.ts";
 import { type ResourceNeed, preflightNeeds } from "./preflight/resource-needs.ts";
-import type { NodeAddress } from "./shared-addresses.ts";
-
-/** The facts about the nodes that are needed to validate a change. */
-export interface NodeEvidence {
-  readonly nodeAddresses: readonly NodeAddress[];
-  /** The answers about `devicesToFind`, from each node that is online and runs resources. */
-  readonly deviceReports: readonly DeviceReport[];
-}
 
 export interface DeviceReport {
   readonly node: string;
   /** Null if the node has not answered. */
   readonly missing: readonly string[] | null;
+  /** Absent if the node has found none. */
+  readonly bootStarts?: readonly Fact<"bootStarts">[];
 }
 
 export interface DeviceIssue extends Issue {
@@ -25,14 +20,6 @@ export interface DeviceIssue extends Issue {
 
 interface ChangedDevice extends ResourceNeed {
   readonly previous: string;
-}
-
-/** The most names in one question. */
-export const DEVICES_MAX = 4_096;
-
-/** Includes the previous devices. */
-export function devicesToFind(change: DocumentPair): readonly string[] {
-  return [...new Set(changedDevices(change).flatMap(({ name, previous }) => [name, previous]))];
 }
 
 export function missingDeviceIssues(
@@ -66,7 +53,7 @@ function namesOf(reports: readonly DeviceReport[]): string {
   return reports.map(({ node }) => node).join(", ");
 }
 
-function changedDevices({ before, after }: DocumentPair): readonly ChangedDevice[] {
+export function changedDevices({ before, after }: DocumentPair): readonly ChangedDevice[] {
   if (changedResources(after, before).length === 0) return [];
   const [old, next] = [before, after].map((root) => preflightNeeds(makeCib(root), []).devices);
   const earlier = new Map(old!.map(({ resource, name }) => [resource, name]));

@@ -11,7 +11,7 @@ import {
   missingProgram,
   parseMetaData,
 } from "@quorate/ocf";
-import type { AgentNeed, Fact, NodeFacts } from "@quorate/health";
+import type { AgentNeed, Fact } from "@quorate/health";
 import { type Validate, agentValidator } from "./agent-validator.ts";
 import {
   AGENT_FILE,
@@ -20,9 +20,7 @@ import {
   findExecutable,
   isExecutable,
 } from "./agents.ts";
-import { autostartHazards } from "./inspect-guests.ts";
-import { inspectUnits } from "./inspect-units.ts";
-import { type Inspector, type Run, failureOf } from "./read-only-command-runner.ts";
+import { type Inspector, failureOf } from "./read-only-command-runner.ts";
 
 const FENCE_AGENT = /^(?:fence_[A-Za-z0-9_-]{1,64}|external\/[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63})$/;
 /**
@@ -132,26 +130,6 @@ export async function fenceAgentFacts(
     );
     return { ...is, missing: missing.flat() };
   });
-}
-
-export async function unitFacts(
-  inspector: Inspector,
-  needs: readonly AgentNeed[],
-  { run, etcDirectory }: { readonly run: Run; readonly etcDirectory?: string },
-): Promise<Pick<NodeFacts, "enabledUnits" | "unitHazards">> {
-  const agents = [...new Map(needs.map((one) => [one.name, one])).values()];
-  const found = await inspector.each(agents, async (need) => {
-    return { agent: need.name, ...(await inspectUnits(need, run, etcDirectory)) };
-  });
-  return {
-    enabledUnits: found.flatMap(({ agent, enabled }) => enabled.map((unit) => ({ agent, unit }))),
-    unitHazards: [
-      ...found.flatMap(({ agent, hazards }) =>
-        hazards.map(({ text, remedy }) => ({ agent, text, remedy })),
-      ),
-      ...(await autostartHazards(needs, etcDirectory)),
-    ],
-  };
 }
 
 /**

@@ -5,43 +5,8 @@
  */
 import { readdir, readlink } from "node:fs/promises";
 import { join } from "node:path";
+import { UNITS_OF_AGENTS } from "@quorate/health";
 import { unitOfScript } from "@quorate/ocf";
-
-/**
- * For each OCF agent that starts a daemon itself, the daemon's unit names in Debian and Red Hat.
- */
-const UNITS_OF_AGENTS: ReadonlyMap<string, readonly string[]> = new Map(
-  Object.entries({
-    apache: ["apache2", "httpd"],
-    asterisk: ["asterisk"],
-    dhcpd: ["isc-dhcp-server", "dhcpd"],
-    dnsmasq: ["dnsmasq"],
-    dovecot: ["dovecot"],
-    galera: ["mariadb", "mysql", "mysqld"],
-    haproxy: ["haproxy"],
-    kamailio: ["kamailio"],
-    mariadb: ["mariadb", "mysql", "mysqld"],
-    mysql: ["mariadb", "mysql", "mysqld"],
-    named: ["named", "bind9"],
-    nfsserver: ["nfs-server"],
-    nginx: ["nginx"],
-    pgsql: ["postgresql"],
-    pgsqlms: ["postgresql"],
-    postfix: ["postfix"],
-    postgresql: ["postgresql"],
-    pound: ["pound"],
-    proftpd: ["proftpd"],
-    "Pure-FTPd": ["pure-ftpd"],
-    "rabbitmq-cluster": ["rabbitmq-server"],
-    redis: ["redis-server", "redis"],
-    rsyncd: ["rsync", "rsyncd"],
-    slapd: ["slapd"],
-    Squid: ["squid"],
-    tomcat: ["tomcat", "tomcat9", "tomcat10"],
-    varnish: ["varnish"],
-    vsftpd: ["vsftpd"],
-  }),
-);
 
 const UNIT_SUFFIX = /\.(?:service|socket|mount|automount|swap|target|timer|path)$/;
 const RUNLEVELS = ["2", "3", "4", "5"];

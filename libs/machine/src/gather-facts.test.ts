@@ -224,5 +224,11 @@ test("a machine reports the enabled unit of a daemon that the cluster manages", 
   const needs = { ...nothing, agents: [{ ...need, ...agent }] };
   const options = { node: "here", version: "1.0.0", paths, run, peers: null, needs };
   const facts = await gatherFacts({ ...options, etcDirectory: join(dir, "etc") });
-  expect(facts.enabledUnits).toEqual([{ agent: "ocf:heartbeat:nginx", unit: "nginx.service" }]);
+  expect(facts.bootStarts).toEqual([
+    {
+      resource: "web",
+      text: "nginx.service is enabled",
+      remedy: "systemctl disable --now nginx.service",
+    },
+  ]);
 });

@@ -14,14 +14,10 @@ import {
 import { type QuorateConfig, freeDiskBytes } from "@quorate/runtime";
 import { agentPlacesOf } from "./agents.ts";
 import { addressFacts, interfaceFacts } from "./inspect-ip-addresses.ts";
-import {
-  agentFacts,
-  alertAgentFacts,
-  fenceAgentFacts,
-  unitFacts,
-} from "./check-installed-agents.ts";
+import { agentFacts, alertAgentFacts, fenceAgentFacts } from "./check-installed-agents.ts";
 import { detectPlatform } from "./detect-platform.ts";
 import { definitionFacts, deviceFacts } from "./inspect-block-devices.ts";
+import { bootFacts } from "./inspect-boot.ts";
 import { inspectPacemaker } from "./inspect-pacemaker.ts";
 import { systemFacts } from "./inspect-system.ts";
 import { setupFacts } from "./inspect-setup.ts";
@@ -43,6 +39,8 @@ export interface Machine {
   readonly needs: PreflightNeeds;
   readonly paths: QuorateConfig["paths"];
   readonly run: Run;
+  /** Where enabled units and fstab are looked up. Default: /etc. */
+  readonly etcDirectory?: string;
 }
 
 export interface FactsOptions extends Machine {
@@ -52,25 +50,22 @@ export interface FactsOptions extends Machine {
   readonly peers: NodeFacts["peers"];
   /** The ports to look up in the firewall. Default: none. */
   readonly listeners?: readonly Listener[];
-  /** Where enabled units are looked up. Default: /etc. */
-  readonly etcDirectory?: string;
 }
 
 export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
   const { node, needs, paths, run, peers } = options;
   const inspector = createInspector(run, GATHER_MS);
   const places = agentPlacesOf(options);
-  const [common, system, platform, names, addresses, agents, units] = await Promise.all([
+  const [common, system, platform, names, addresses, agents] = await Promise.all([
     commonFacts(inspector, options, () => true),
     systemFacts(inspector, options.listeners ?? []),
     detectPlatform(run),
     nameFacts(inspector, namesOf([...needs.nodes, { name: node }])),
     addressFacts(inspector, namesOf(needs.addresses)),
     agentFacts(inspector, needs.agents, places),
-    unitFacts(inspector, needs.agents, options),
   ]);
   if (inspector.isLate()) inspector.note("answers", LATE);
-  const found = { ...common, system, platform, names, addresses, agents, ...units };
+  const found = { ...common, system, platform, names, addresses, agents };
   return {
     ...found,
     peers,
@@ -84,13 +79,15 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
 /** Gathers the facts that the node check needs too: identity, storage, setup and fence agents. */
 export async function commonFacts(
   inspector: Inspector,
-  { node, version, needs, paths }: Machine,
+  { node, version, needs, paths, run, etcDirectory }: Machine,
   isNeeded: (need: ResourceNeed) => boolean,
 ): Promise<NodeFacts> {
   const places = agentPlacesOf({ node, paths });
   const deviceNames = namesOf(needs.devices.filter(isNeeded));
-  const [devices, volumeGroups, drbd, fenceAgents, setup] = await Promise.all([
-    deviceFacts(inspector, deviceNames),
+  const reading = deviceFacts(inspector, deviceNames);
+  const [devices, boot, volumeGroups, drbd, fenceAgents, setup] = await Promise.all([
+    reading,
+    bootFacts(inspector, needs.agents, { run, etcDirectory, devices: reading }),
     definitionFacts(inspector, "volumeGroups", namesOf(needs.volumeGroups.filter(isNeeded))),
     definitionFacts(inspector, "drbd", namesOf(needs.drbd.filter(isNeeded))),
     fenceAgentFacts(inspector, needs.fenceAgents, places),
@@ -107,7 +104,7 @@ export async function commonFacts(
     space: { path: paths.data, freeBytes: null },
     interfaces: await interfaceFacts(),
   });
-  return { ...identity, devices, volumeGroups, drbd, fenceAgents, ...setup };
+  return { ...identity, devices, volumeGroups, drbd, fenceAgents, ...setup, ...boot };
 }
 
 function namesOf(needs: readonly { readonly name: string }[]): readonly string[] {

@@ -69,7 +69,7 @@ function findTag(inspector: Inspector, tag: string): ReturnType<Inspector["call"
 }
 
 /** Resolves `UUID=...` and similar tags to udev's symlinks, as mount(8) does. */
-function pathOf(name: string): string {
+export function pathOf(name: string): string {
   const [, tag = "", value = ""] = /^((?:PART)?(?:UUID|LABEL))="?([^"]*)"?$/.exec(name) ?? [];
   if (tag === "") return name;
   // udev escapes other characters, for example a space as \x20.

@@ -15,7 +15,6 @@ import {
   type UnitStatus,
   bootHazard,
   bootLinksOf,
-  canDisable,
   definitionHazards,
   isTemplate,
   parseUnitStatuses,
@@ -26,8 +25,9 @@ import { type AgentType, enabledUnits, unitsOf } from "./enabled-units.ts";
 import type { Run } from "./read-only-command-runner.ts";
 
 export interface UnitFindings {
-  /** The daemon's units that start at boot, and for which `systemctl disable` is the remedy. */
-  readonly enabled: readonly string[];
+  /** The reasons for which the daemon starts at boot. */
+  readonly atBoot: readonly Pick<UnitHazard, "text" | "remedy">[];
+  /** The faults of the unit's definition. */
   readonly hazards: readonly UnitHazard[];
 }
 
@@ -49,36 +49,56 @@ const UNIT_DIRECTORIES = [
 ];
 const LINK_DIRECTORIES = ["wants", "requires", "upholds"];
 
-/** The parent directory of `etc` is taken as the root of the file system. */
+/**
+ * Returns the findings for each agent, in order. The parent directory of `etc` is taken as the root
+ * of the file system.
+ */
 export async function inspectUnits(
-  agent: AgentType,
+  agents: readonly AgentType[],
   run: Run,
   etc = "/etc",
-): Promise<UnitFindings> {
-  const names = unitsOf(agent).filter((name) => !isTemplate(name));
+): Promise<readonly UnitFindings[]> {
   const root = dirname(etc);
+  const names = agents.flatMap(plainUnitsOf);
   const canAsk = names.length > 0 && existsSync(join(root, "run/systemd/system"));
   const statuses = canAsk ? await withStarters(names, run) : null;
-  if (statuses === null) return { enabled: await enabledUnits(agent, etc), hazards: [] };
+  return Promise.all(
+    agents.map(async (agent) => {
+      if (statuses !== null) return findingsOf(agent, statuses, root);
+      return { atBoot: (await enabledUnits(agent, etc)).map(enabledHazard), hazards: [] };
+    }),
+  );
+}
+
+function plainUnitsOf(agent: AgentType): readonly string[] {
+  return unitsOf(agent).filter((name) => !isTemplate(name));
+}
+
+function enabledHazard(unit: string): UnitFindings["atBoot"][number] {
+  return { text: `${unit} is enabled`, remedy: `systemctl disable --now ${unit}` };
+}
+
+async function findingsOf(
+  agent: AgentType,
+  statuses: Statuses,
+  root: string,
+): Promise<UnitFindings> {
   const defaultTarget = statuses.get(DEFAULT_TARGET)?.id ?? DEFAULT_TARGET;
-  const enabled = new Set<string>();
-  const hazards = new Map<string, UnitHazard>();
-  for (const [index, name] of names.entries()) {
+  const atBoot = new Map<string, UnitHazard>();
+  const hazards: UnitHazard[] = [];
+  for (const [index, name] of plainUnitsOf(agent).entries()) {
     const own = statuses.get(name);
     if (own === undefined) continue;
     // An OCF agent starts the daemon itself, and uses neither the unit nor its aliases
     const isUsed = agent.standard !== "ocf" && index === 0;
     const called = isUsed ? name : own.id;
-    const found = isUsed ? [...definitionHazards(own)] : [];
+    if (isUsed) hazards.push(...definitionHazards(own));
     for (const boot of bootLinksOf(own, statuses, defaultTarget)) {
-      const files = await linkFilesOf(boot, called, root);
-      const isDaemon = boot.unit.id === own.id || names.includes(boot.unit.id);
-      if (isDaemon && canDisable(called, own, boot, files)) enabled.add(boot.unit.id);
-      else found.push(bootHazard(called, own, boot, files));
+      const hazard = bootHazard(called, own, boot, await linkFilesOf(boot, called, root));
+      atBoot.set(hazard.remedy, hazard);
     }
-    for (const hazard of found) hazards.set(hazard.remedy, hazard);
   }
-  return { enabled: [...enabled], hazards: [...hazards.values()] };
+  return { atBoot: [...atBoot.values()], hazards };
 }
 
 /** Returns the units and all that start them, or null if systemd does not answer. */

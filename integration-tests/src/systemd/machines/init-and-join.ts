@@ -36,8 +36,8 @@ export function joinCommand(output: string): string {
 /** Returns the commands that create the group `web`: an address, a file system and nginx. */
 export function webGroup(serverOperations = "op monitor interval=2s"): readonly string[] {
   return [
-    `quorate resource create address IPaddr2 ip=${ADDRESS} cidr_netmask=24 --group web`,
-    "quorate resource create disk Filesystem device=/dev/sdb directory=/var/www/html fstype=ext4 --group web",
+    `quorate resource create address ocf:heartbeat:IPaddr2 ip=${ADDRESS} cidr_netmask=24 --group web`,
+    "quorate resource create disk ocf:heartbeat:Filesystem device=/dev/sdb directory=/var/www/html fstype=ext4 --group web",
     `quorate resource create server nginx ${serverOperations} --group web`,
     // Keeps the group where a test has put it
     "quorate resource set-meta web resource-stickiness 1",

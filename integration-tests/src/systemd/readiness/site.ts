@@ -66,7 +66,7 @@ export const SITE_OPTIONS: InitOptions = {
   commands: [
     ...webGroup(),
     "quorate wait healthy --timeout 4min",
-    "quorate resource create extra IPaddr2 ip=192.0.2.10 cidr_netmask=24 nic=svc0 --group web",
+    "quorate resource create extra ocf:heartbeat:IPaddr2 ip=192.0.2.10 cidr_netmask=24 nic=svc0 --group web",
     "quorate resource create app systemd:app --group web",
     "quorate resource update power password_script=/usr/local/bin/power-secret",
   ],

@@ -31,7 +31,7 @@ describe.runIf(HAS_MACHINES)("the definition of a unit", { timeout: LIMIT_MS }, 
   const property = async (unit: string, name: string): Promise<string> =>
     (await cluster.here.must(`systemctl show -P ${name} ${unit}`)).trim();
   const warningsFor = (agent: string): Promise<string> =>
-    cluster.quorate(`resource create trial ${agent} --dry-run`);
+    cluster.quorate(`resource create trial ${agent} --dry-run --force`);
   const preflight = (): Promise<string> =>
     cluster.here.run("quorate preflight").then(({ stdout }) => stdout.replaceAll(/\s+/g, " "));
   const postgresql = async (): Promise<string> =>
@@ -151,11 +151,13 @@ describe.runIf(HAS_MACHINES)("the definition of a unit", { timeout: LIMIT_MS }, 
       enable: "systemctl enable timed.timer",
     },
     { name: "Debian's PostgreSQL", unit: null, files: {}, enable: "systemctl enable postgresql" },
-  ])("warns of a start at boot through $name, and the advice works", async (one) => {
+  ])("refuses a start at boot through $name, and the advice works", async (one) => {
     const unit = one.unit ?? (await postgresql());
     await cluster.install(one.files);
     await cluster.everywhere(one.enable);
-    const advice = /on every node: (.*)/i.exec(await warningsFor(`systemd:${unit}`))?.[1];
+    const refusal = await cluster.here.run(`quorate resource create trial systemd:${unit}`);
+    expect(refusal.code).toBe(65);
+    const advice = /\. On node1[^:]*: (.*)/.exec(refusal.stderr)?.[1];
     expect(advice).toBeDefined();
     await cluster.create(`systemd:${unit}`);
     expect(await preflight()).toContain(advice);

@@ -15,7 +15,12 @@ import {
   resourcesOf,
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
-import { type NodeEvidence, missingDeviceIssues, nodeAddressIssues } from "@quorate/health";
+import {
+  type NodeEvidence,
+  bootIssues,
+  missingDeviceIssues,
+  nodeAddressIssues,
+} from "@quorate/health";
 import { type Finding, changedDefinitions, warningOf } from "@quorate/operations";
 import { readState } from "@quorate/scheduler";
 import { askAgents } from "../agent-metadata.ts";
@@ -154,6 +159,9 @@ export async function introducedIssues(
     ...nodeAddressIssues(change, nodeAddresses).map(asMistake),
     ...devices.map(({ isCertain, ...one }) =>
       isCertain && interruptsService(one, change, environment) ? asMistake(one) : one,
+    ),
+    ...bootIssues(change, isLive ? deviceReports : []).map(({ isMistake, ...one }) =>
+      isMistake ? asMistake(one) : one,
     ),
     ...(await fenceDeviceWarnings(environment, change)),
     ...(await programWarnings(environment, after, ofMachine, { mayWrite })).map(asUncertain),

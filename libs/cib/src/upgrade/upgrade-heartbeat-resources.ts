@@ -80,7 +80,10 @@ function noteAgent({ element, above }: Position, notes: UpgradeNotes): void {
   if (attribute(element, "provider") !== "external" || provider === undefined) return;
   notes.add(
     { element, above },
-    `ocf:external:${type} is kept; on nodes without that script it is mapped to ocf:${provider}:${type}`,
+    type === "Filesystem"
+      ? "without the script ocf:external:Filesystem, a new resource gets ocf:quorate:Filesystem " +
+          `if that supports its parameters, and any other is mapped to ocf:${provider}:${type}`
+      : `ocf:external:${type} is kept; on nodes without that script it is mapped to ocf:${provider}:${type}`,
   );
 }
 

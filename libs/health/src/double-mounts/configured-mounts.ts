@@ -37,7 +37,10 @@ export interface Mount {
 type Lookup = (name: string) => string | null;
 type Resolve = (element: XmlElement) => XmlElement;
 
-const AGENTS: ReadonlySet<string | null> = new Set(["Filesystem", "Filesystem-qla-monitor"]);
+export const MOUNT_AGENTS: ReadonlySet<string | null> = new Set([
+  "Filesystem",
+  "Filesystem-qla-monitor",
+]);
 /** A bundle is left out, because its paths are those of a container. */
 const PARENTS: ReadonlySet<string> = new Set(["group", "clone", "master"]);
 
@@ -80,7 +83,9 @@ function hasReferences({ attributes, children: inner }: XmlElement): boolean {
 }
 
 function isFileSystem(definition: XmlElement): boolean {
-  return attribute(definition, "class") === "ocf" && AGENTS.has(attribute(definition, "type"));
+  return (
+    attribute(definition, "class") === "ocf" && MOUNT_AGENTS.has(attribute(definition, "type"))
+  );
 }
 
 /** `owners` are the primitive and the elements from which it inherits, nearest first. */

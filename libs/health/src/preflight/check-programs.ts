@@ -50,7 +50,7 @@ export function* checkAgents({ needs, workers, prerequisitesOf }: Site): Iterabl
   }
 }
 
-/** Checks the tools that resource agents call, and the units of their daemons. */
+/** Checks the tools that resource agents call, their units, and their lines in /etc/fstab. */
 export function* checkAgentSetup({ needs, workers }: Site): Iterable<Fault> {
   const findings = [
     ...nfsFindings(needs.agents, workers),
@@ -58,18 +58,13 @@ export function* checkAgentSetup({ needs, workers }: Site): Iterable<Fault> {
   ];
   for (const { summary, remedy } of findings) yield error(null, summary, remedy);
   for (const facts of workers) {
-    const { node, family, system, enabledUnits, unitHazards } = facts;
+    const { node, family, system, bootStarts, unitHazards } = facts;
     if (system?.hasPerl === false)
       yield warning(node, NO_PERL, installCommand(family, "perl-base"));
     for (const tool of neededTools(needs.agents, [facts]))
       yield error(node, `${tool.resource} needs ${toolText(tool)}`, toolRemedy(tool));
-    // A resource is probed even on nodes where it is not allowed to run
-    for (const { agent, unit } of enabledUnits) {
-      const user = needs.agents.find(({ name }) => name === agent);
-      const text = `${unit} is enabled: systemd starts it at boot, outside the control of`;
-      const remedy = `systemctl disable --now ${unit}`;
-      if (user) yield warning(node, `${text} the resource ${user.resource}`, remedy);
-    }
+    for (const { resource, text, remedy } of bootStarts)
+      yield warning(node, `${resource} can start at boot, outside the cluster: ${text}`, remedy);
     for (const { agent, text, remedy } of unitHazards) {
       const user = needs.agents.find(({ name }) => name === agent);
       if (user) yield warning(node, `${user.resource}: ${text}`, remedy);

@@ -461,9 +461,11 @@ test("requires the alert agents on every node", () => {
 test("reports an enabled unit of a managed daemon, even where the resource may not run", () => {
   const never = `<rsc_location id="l" rsc="proxy" node="b" score="-INFINITY"/>`;
   const needs = needsOf(GROUP + primitive("proxy", "ocf:heartbeat:nginx", {}), never);
-  const enabledUnits = [{ agent: "ocf:heartbeat:nginx", unit: "nginx.service" }];
-  expect(evaluate({ b: { enabledUnits } }, { needs })).toEqual([
-    "warning programs b: nginx.service is enabled: systemd starts it at boot, outside the control of the resource proxy",
+  const bootStarts = [
+    { resource: "proxy", text: "nginx.service is enabled", remedy: "disable it" },
+  ];
+  expect(evaluate({ b: { bootStarts } }, { needs })).toEqual([
+    "warning programs b: proxy can start at boot, outside the cluster: nginx.service is enabled",
   ]);
 });
 

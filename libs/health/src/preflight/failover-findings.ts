@@ -9,6 +9,7 @@ import { guestFindings } from "./guest-findings.ts";
 import type { Fact } from "./node-facts.ts";
 import { type PreflightInput, siteOf } from "./preflight-input.ts";
 import { pvfs2Warnings } from "./pvfs2-warnings.ts";
+import { bootFindings } from "./boot-starts.ts";
 import { neededTools, setupFindings, toolRemedy, toolText } from "./setup-findings.ts";
 
 /** A fault of one machine. `cause` and `remedy` do not name the node. */
@@ -87,6 +88,7 @@ export function failoverFindings(input: PreflightInput, nowMs: number): Failover
       })),
     setupFindings: [
       ...setupFindings(site.needs.agents, site.workers),
+      ...bootFindings(site.needs.agents, site.workers),
       ...guestFindings(site.needs.agents, site.workers),
     ],
     pvfs2Warnings: pvfs2Warnings(site.workers),

@@ -75,8 +75,8 @@ const NODE_FACTS = {
       missing: [{ name: "string", package: { orNull: "string" } }],
     },
   ],
-  /** The systemd units that start the daemon of an agent at boot. */
-  enabledUnits: [{ agent: "string", unit: "string" }],
+  /** The enabled units, and the lines of /etc/fstab, that start a resource at boot. */
+  bootStarts: [{ resource: "string", text: "string", remedy: "string" }],
   /** Other reasons why the unit of an agent's daemon is unsafe for a resource. */
   unitHazards: [{ agent: "string", text: "string", remedy: "string" }],
   /** `isEnabled`: systemd starts Pacemaker at boot. */

@@ -61,12 +61,7 @@ export function bootLinksOf(
  * deletes the unit's aliases, and the link to a unit file outside systemd's directories. `name` is
  * the name by which the resource calls its unit `own`.
  */
-export function canDisable(
-  name: string,
-  own: UnitStatus,
-  { unit }: BootLink,
-  files: LinkFiles,
-): boolean {
+function canDisable(name: string, own: UnitStatus, { unit }: BootLink, files: LinkFiles): boolean {
   if (isFromInitScript(unit)) return true;
   const usesAlias = unit.id === own.id && name !== own.id;
   return files.link?.startsWith(`${ADMIN_UNITS}/`) === true && !usesAlias && !files.isLinkedUnit;
@@ -81,7 +76,7 @@ export function bootHazard(
   const subject = name === own.id ? name : `${name}, an alias of ${own.id},`;
   const how =
     boot.unit.id === own.id ? "is enabled" : `is started by ${boot.unit.id}, which is enabled`;
-  const text = `${subject} ${how}: a node that boots can start a second copy`;
+  const text = `${subject} ${how}`;
   if (canDisable(name, own, boot, files)) {
     return {
       text,

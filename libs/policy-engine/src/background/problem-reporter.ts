@@ -59,6 +59,7 @@ const OF_READINESS: ReadonlySet<string> = new Set([
   "crm-tools-missing",
   "lustre-setup",
   "nfs-setup",
+  "boot-start",
   "guest-migration",
   "guest-mismatch",
   "guest-cpu",

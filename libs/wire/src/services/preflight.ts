@@ -2,8 +2,9 @@
  * Converts the report of `quorate preflight`, and the related queries between policy-engines, to
  * and from protobuf.
  */
-import type { DeviceReport, PreflightRow } from "@quorate/health";
+import type { BootSubject, DeviceReport, PreflightRow } from "@quorate/health";
 import {
+  type BootSubjectProto,
   type DeviceReportProto,
   PreflightAnswerProto,
   PreflightLevelProto,
@@ -22,7 +23,7 @@ export interface PreflightReport {
 }
 
 export type PreflightFinding = PreflightRow;
-export type { DeviceReport };
+export type { BootSubject, DeviceReport };
 
 const at = fieldsOf("PreflightRow");
 const levels = enumTable<PreflightRow["level"], PreflightLevelProto>({
@@ -73,10 +74,25 @@ export function decodePreflightAnswer(bytes: Uint8Array): PreflightAnswerProto {
   return decodeWire("PreflightAnswer", PreflightAnswerProto, bytes);
 }
 
-export function deviceReportToProto({ node, missing }: DeviceReport): DeviceReportProto {
-  return { node, hasAnswered: missing !== null, missing: [...(missing ?? [])] };
+export function deviceReportToProto(report: DeviceReport): DeviceReportProto {
+  const { node, missing, bootStarts = [] } = report;
+  const hasAnswered = missing !== null;
+  return { node, hasAnswered, missing: [...(missing ?? [])], bootStarts: [...bootStarts] };
 }
 
 export function deviceReportFromProto(report: DeviceReportProto): DeviceReport {
-  return { node: report.node, missing: report.hasAnswered ? report.missing : null };
+  const { node, hasAnswered, missing, bootStarts } = report;
+  return {
+    node,
+    missing: hasAnswered ? missing : null,
+    ...(bootStarts.length > 0 && { bootStarts }),
+  };
+}
+
+export function bootSubjectToProto(subject: BootSubject): BootSubjectProto {
+  return { ...subject, parameters: new Map(Object.entries(subject.parameters)) };
+}
+
+export function bootSubjectFromProto(subject: BootSubjectProto): BootSubject {
+  return { ...subject, parameters: Object.fromEntries(subject.parameters) };
 }

@@ -1,20 +1,20 @@
 /**
- * Only a check can tell which devices a change names, and its thread cannot reach the nodes. So the
+ * Only a check can tell which devices and units a change names, and its thread cannot reach the nodes. So the
  * job ends early with a question, and runs again with the answers.
  */
 import type { DocumentPair } from "@quorate/cib";
-import { type DeviceReport, devicesToFind } from "@quorate/health";
+import { type DeviceReport, type NodeQuestion, questionAbout } from "@quorate/health";
 
-export type OrQuestion<T> = { readonly result: T } | { readonly devices: readonly string[] };
+export type OrQuestion<T> = { readonly result: T } | { readonly question: NodeQuestion };
 /** Null in the first run of a job. */
 export type Reports = readonly DeviceReport[] | null;
 
 class DeviceQuestion extends Error {
-  readonly devices: readonly string[];
+  readonly question: NodeQuestion;
 
-  constructor(devices: readonly string[]) {
+  constructor(question: NodeQuestion) {
     super("the nodes must be asked first");
-    this.devices = devices;
+    this.question = question;
   }
 }
 
@@ -24,24 +24,24 @@ export async function checkOrAsk<T>(
   check: (reportsFor: (change: DocumentPair) => readonly DeviceReport[]) => Promise<T>,
 ): Promise<OrQuestion<T>> {
   const reportsFor = (change: DocumentPair): readonly DeviceReport[] => {
-    const devices = reports === null ? devicesToFind(change) : [];
-    if (devices.length > 0) throw new DeviceQuestion(devices);
+    const question = reports === null ? questionAbout(change) : null;
+    if (question !== null) throw new DeviceQuestion(question);
     return reports ?? [];
   };
   try {
     return { result: await check(reportsFor) };
   } catch (error) {
-    if (error instanceof DeviceQuestion) return { devices: error.devices };
+    if (error instanceof DeviceQuestion) return { question: error.question };
     throw error;
   }
 }
 
 export async function withDeviceReports<T>(
-  findDevices: (names: readonly string[]) => Promise<readonly DeviceReport[]>,
+  findDevices: (question: NodeQuestion) => Promise<readonly DeviceReport[]>,
   runJob: (reports: Reports) => Promise<OrQuestion<T>>,
 ): Promise<T> {
   let answer = await runJob(null);
   // A job that has reports asks nothing
-  while ("devices" in answer) answer = await runJob(await findDevices(answer.devices));
+  while ("question" in answer) answer = await runJob(await findDevices(answer.question));
   return answer.result;
 }

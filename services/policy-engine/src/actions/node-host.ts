@@ -17,7 +17,12 @@ import {
   touchedPart,
 } from "@quorate/cib";
 import { QuorateError, SECRET_MASK } from "@quorate/core";
-import { type DeviceReport, type NodeAddress, changeConflicts } from "@quorate/health";
+import {
+  type DeviceReport,
+  type NodeAddress,
+  type NodeQuestion,
+  changeConflicts,
+} from "@quorate/health";
 import type { ChangeHost, LiveCluster } from "@quorate/operations";
 import { type PlannedChange, withoutPrivateAttributes } from "@quorate/policy-engine";
 import type { QuorateConfig } from "@quorate/runtime";
@@ -39,7 +44,7 @@ export interface HostParts extends CibChangerParts {
   readonly dcWork: LiveCluster["work"];
   readonly witnesses: () => readonly string[];
   readonly nodeAddresses: () => readonly NodeAddress[];
-  readonly findDevices: (names: readonly string[]) => Promise<readonly DeviceReport[]>;
+  readonly findDevices: (question: NodeQuestion) => Promise<readonly DeviceReport[]>;
   /** Identifies the caller. If absent, every caller may change everything. */
   readonly callerOf?: CallerOf;
 }

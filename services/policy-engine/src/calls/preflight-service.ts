@@ -5,6 +5,8 @@ import { type Logger, rpcHandler } from "@quorate/runtime";
 import {
   type PreflightServiceServer,
   PreflightServiceService,
+  type FindDevicesRequestProto,
+  bootSubjectFromProto,
   deviceReportToProto,
   preflightReportToProto,
 } from "@quorate/wire";
@@ -30,8 +32,9 @@ export function createPreflightService(parts: {
     definition: PreflightServiceService,
     implementation: {
       preflight: rpcHandler(check, log),
-      findDevices: rpcHandler(async ({ names }: { readonly names: readonly string[] }) => {
-        return { reports: (await preflight.findDevices(names)).map(deviceReportToProto) };
+      findDevices: rpcHandler(async ({ names, resources }: FindDevicesRequestProto) => {
+        const question = { devices: names, resources: resources.map(bootSubjectFromProto) };
+        return { reports: (await preflight.findDevices(question)).map(deviceReportToProto) };
       }, log),
     },
   };

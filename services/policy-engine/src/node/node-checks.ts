@@ -226,6 +226,7 @@ function faultsOf(facts: NodeFacts): readonly unknown[] {
     ...fenceAgents.filter((one) => !one.isThere || one.failure !== null || one.missing.length > 0),
     ...fenceSecrets,
     ...facts.wrongTools,
+    ...facts.bootStarts,
     ...facts.nfsServers,
     ...facts.lustreTargets,
     ...facts.pvfs2Faults,

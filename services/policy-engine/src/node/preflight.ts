@@ -10,6 +10,7 @@ import {
   GATHER_MS,
   absentDevices,
   createInspector,
+  findBootStarts,
   gatherFacts,
 } from "@quorate/machine";
 import {
@@ -18,6 +19,7 @@ import {
   type DeviceReport,
   type NodeFacts,
   type NodeNeed,
+  type NodeQuestion,
   type NodeReport,
   type Fact,
   type PreflightNeeds,
@@ -39,8 +41,11 @@ import {
 import { Timer } from "@quorate/runtime/timer";
 import {
   type PreflightReport,
+  bootSubjectFromProto,
+  bootSubjectToProto,
   decodePreflightAnswer,
   decodePreflightQuestion,
+  deviceReportFromProto,
   deviceReportToProto,
   encodePreflightAnswer,
   encodePreflightQuestion,
@@ -61,7 +66,7 @@ export interface Preflight {
   /** Fetches the result of any node's check of itself. Never rejects. */
   nodeCheck(node: NodeName, options: { readonly isFresh: boolean }): Promise<NodeCheckAnswer>;
   /** Asks the nodes that are online and run resources. Never rejects. */
-  readonly findDevices: (names: readonly string[]) => Promise<readonly DeviceReport[]>;
+  readonly findDevices: (question: NodeQuestion) => Promise<readonly DeviceReport[]>;
   /** Answers a request from another policy-engine. */
   answer(payload: Uint8Array): Promise<Uint8Array>;
 }
@@ -89,7 +94,7 @@ export interface PreflightParts {
   readonly log: Logger;
 }
 
-const ALL = { nodeCheck: false, cached: false, devices: [] };
+const ALL = { nodeCheck: false, cached: false, devices: [], resources: [] };
 /** A change waits for these answers. */
 const DEVICES_TIMEOUT_MS = 3_000;
 const CLOCK_TIMEOUT_MS = 2_000;
@@ -211,23 +216,30 @@ export function createPreflight(parts: PreflightParts): Preflight {
     return decodePreflightAnswer(await bus.request(subject, payload, timeoutMs));
   }
 
-  async function ownDevices(names: readonly string[]): Promise<DeviceReport> {
+  async function ownDevices({ devices, resources }: NodeQuestion): Promise<DeviceReport> {
     const starter = createProcessStarter(log);
     try {
-      const found = absentDevices(createInspector(starter.run, DEVICES_TIMEOUT_MS), names);
-      return { node: config.node, missing: await withinLimit(found, DEVICES_TIMEOUT_MS) };
+      const inspector = createInspector(starter.run, DEVICES_TIMEOUT_MS);
+      const found = Promise.all([
+        absentDevices(inspector, devices),
+        findBootStarts(inspector, resources, { run: starter.run }),
+      ]);
+      const [missing, bootStarts] = await withinLimit(found, DEVICES_TIMEOUT_MS);
+      return { node: config.node, missing, bootStarts };
     } finally {
       starter.close();
     }
   }
 
-  async function missingOn(
-    node: NodeName,
-    names: readonly string[],
-  ): Promise<DeviceReport["missing"]> {
-    if (node === config.node) return (await ownDevices(names)).missing;
-    const question = { ...ALL, facts: false, devices: [...names] };
-    return (await ask(node, question, DEVICES_TIMEOUT_MS)).devices?.missing ?? null;
+  async function devicesOn(node: NodeName, asked: NodeQuestion): Promise<DeviceReport | null> {
+    if (node === config.node) return ownDevices(asked);
+    const [devices, resources] = [[...asked.devices], asked.resources.map(bootSubjectToProto)];
+    const answer = await ask(
+      node,
+      { ...ALL, facts: false, devices, resources },
+      DEVICES_TIMEOUT_MS,
+    );
+    return answer.devices ? deviceReportFromProto(answer.devices) : null;
   }
 
   function silenceOf(node: NodeName): string {
@@ -271,20 +283,28 @@ export function createPreflight(parts: PreflightParts): Preflight {
       });
       return { cluster: config.cluster, nodes, rows };
     },
-    async findDevices(names) {
-      if (names.length === 0 || names.length > DEVICES_MAX) return [];
+    async findDevices(question) {
+      const longest = Math.max(question.devices.length, question.resources.length);
+      if (longest === 0 || longest > DEVICES_MAX) return [];
       const online = engine.replica.view.members.map(({ node }) => node).toSorted();
       const workers = online.filter((node) => !nodeNeed(node).isWitness);
-      const missing = workers.map((node) => missingOn(node, names).catch(() => null));
-      return Promise.all(workers.map(async (node, at) => ({ node, missing: await missing[at]! })));
+      return Promise.all(
+        workers.map(async (node) => {
+          const report = await devicesOn(node, question).catch(() => null);
+          return { missing: null, ...report, node };
+        }),
+      );
     },
     async answer(payload) {
       const question = decodePreflightQuestion(payload);
       const { facts: isAsked, nodeCheck: isNodeCheck, cached, devices: names } = question;
+      const resources = question.resources.map(bootSubjectFromProto);
       const gathered = (): Promise<NodeFacts> =>
         isNodeCheck ? parts.nodeChecks.facts({ isFresh: !cached }) : ownFacts();
       const facts = isAsked ? JSON.stringify(await gathered()) : undefined;
-      const devices = names.length === 0 ? null : deviceReportToProto(await ownDevices(names));
+      const isChange = names.length + resources.length > 0;
+      const report = isChange ? await ownDevices({ devices: names, resources }) : null;
+      const devices = report && deviceReportToProto(report);
       return encodePreflightAnswer({ wallMs: clock.wallMs(), facts, isNodeCheck, devices });
     },
   };

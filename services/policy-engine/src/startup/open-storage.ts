@@ -32,7 +32,7 @@ export async function openStorage(options: StartOptions): Promise<Storage> {
   // CIB.
   const initialCib = logStore.hasHistory()
     ? null
-    : await readInitialCib(config.policyEngine.initialCib);
+    : await readInitialCib(config.policyEngine.initialCib, { config, log });
   const stored = await logStore.load();
   const engine = createEngine({ config, initialCib, stored, clock });
   const { electorate } = engine;

@@ -58,6 +58,26 @@ function writeCib({ configured, status }: { configured: number; status: number }
   writeFileSync(file, document.join("\n"));
 }
 
+test("the name of 2007 gets our Filesystem agent, where that is installed", async () => {
+  const disk = '<primitive id="data" class="ocf" provider="external" type="Filesystem"/>';
+  writeFileSync(
+    file,
+    `<cib admin_epoch="0" epoch="1" num_updates="0" generated="true"><configuration><resources>${disk}</resources></configuration></cib>`,
+  );
+  const read = (agents: string): Promise<string | null> => {
+    const paths = {
+      ocfAgents: [agents],
+      ocfRoot: folder,
+      run: folder,
+      agentEnvironment: "/dev/null",
+    };
+    return readInitialCib(file, { config: { node: "n1", paths }, log: silentLogger });
+  };
+  const ours = join(import.meta.dirname, "../../../../deploy/ocf");
+  expect(await read(ours)).toContain('provider="quorate"');
+  expect(await read(folder)).toContain('provider="external"');
+});
+
 test("the status section is left out", async () => {
   writeCib({ configured: 3_000, status: 2_000_000 });
   const text = await readInitialCib(file);

@@ -1,17 +1,35 @@
 /** Reads and validates the initial CIB, which the first leader proposes at bootstrap. */
-import { XML_LIMITS, XML_TEXT, liveErrors, maskedValueErrors, parseCib } from "@quorate/cib";
+import {
+  type Cib,
+  XML_LIMITS,
+  XML_TEXT,
+  heartbeatNamed,
+  liveErrors,
+  maskedValueErrors,
+  parseCib,
+  parseXml,
+  withCanonicalCase,
+} from "@quorate/cib";
 import { INITIAL_CIB_BYTES_MAX, configurationText } from "@quorate/policy-engine";
 import { QuorateError, reasonOf } from "@quorate/core";
 import { badInputText, decodeText, isBadInput, readBytes } from "@quorate/runtime/input";
+import type { Logger, QuorateConfig } from "@quorate/runtime";
+import { agentEnvironment } from "../inspect/agent-calls.ts";
+
+interface Node {
+  readonly config: Pick<QuorateConfig, "node" | "paths">;
+  readonly log: Pick<Logger, "info">;
+}
 
 /**
  * Reads the initial CIB, or returns null if no file is configured. Drops the status section, which
- * only the cluster writes.
+ * only the cluster writes. The names of 2007 get their agents from those that `node` has.
  * @throws QuorateError QUORATE_CONFIG_INVALID if the document is invalid or too large.
  */
-export async function readInitialCib(file: string | null): Promise<string | null> {
+export async function readInitialCib(file: string | null, node?: Node): Promise<string | null> {
   if (file === null) return null;
-  const parsed = parseCib(await readXml(file));
+  const xml = await readXml(file);
+  const parsed = parseCib(xml);
   const issues = parsed.ok
     ? [...liveErrors(parsed.value.cib.root), ...maskedValueErrors(parsed.value.cib.root)]
     : parsed.error.issues;
@@ -23,10 +41,22 @@ export async function readInitialCib(file: string | null): Promise<string | null
     });
     throw invalid(`is not a valid CIB:\n${problems.join("\n")}`);
   }
-  const text = configurationText(parsed.value.cib);
+  const { cib } = parsed.value;
+  const text = configurationText(node ? await withChosenAgents(cib, xml, node) : cib);
   const bytes = Buffer.byteLength(text);
   if (bytes > INITIAL_CIB_BYTES_MAX) throw invalid(tooLarge(file, bytes));
   return text;
+}
+
+async function withChosenAgents(cib: Cib, text: string, { config, log }: Node): Promise<Cib> {
+  const parsed = parseXml(text);
+  const given = parsed.ok ? withCanonicalCase(parsed.value) : cib.root;
+  if (heartbeatNamed(given).length === 0) return cib;
+  const { chooseHeartbeatAgents } = await import("@quorate/agent-discovery");
+  const loaded = { given, upgraded: cib.root, stored: [] };
+  const { xml: root, notes } = await chooseHeartbeatAgents(agentEnvironment(config), loaded);
+  for (const { message } of notes) log.info({ choice: message }, "chose an agent of initialCib");
+  return { ...cib, root };
 }
 
 async function readXml(file: string): Promise<string> {

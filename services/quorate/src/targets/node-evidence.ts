@@ -2,7 +2,7 @@
 import type { DocumentPair } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { parseNetwork } from "@quorate/core";
-import { type NodeEvidence, devicesToFind } from "@quorate/health";
+import { type NodeEvidence, questionAbout } from "@quorate/health";
 import { nodeAddressesOf } from "@quorate/runtime";
 
 /** Returns nothing for a file. If the node does not answer, the change itself reports that. */
@@ -12,9 +12,12 @@ export async function fetchNodeEvidence(
 ): Promise<NodeEvidence> {
   const document = await client.getDocument("network").catch(() => null);
   const network = document === null ? null : parseNetwork(document.text);
-  const devices = devicesToFind(change);
+  const question = questionAbout(change);
   return {
     nodeAddresses: network?.ok === true ? nodeAddressesOf(network.value) : [],
-    deviceReports: devices.length === 0 ? [] : await client.findDevices(devices).catch(() => []),
+    deviceReports:
+      question === null
+        ? []
+        : await client.findDevices(question.devices, question.resources).catch(() => []),
   };
 }

@@ -2,7 +2,9 @@
 import {
   AGENT_CLASSES,
   type AgentClass,
+  type AgentUse,
   findAgent,
+  ownAgentFor,
   installedAgents,
   metaDataOf,
   remoteAgentsOf,
@@ -145,18 +147,19 @@ function exampleLines(
 }
 
 /**
- * Resolves a possibly abbreviated agent name to its full name.
+ * Resolves a possibly abbreviated agent name to its full name. Without a provider, Quorate's agent
+ * is preferred to Debian's if it fits `use`, and the choice is printed.
  * @throws CommandFailure if no agent or several agents match.
  */
 export async function agentNamed(
   cli: Cli,
   given: string,
-  classes?: readonly AgentClass[],
+  { classes, use }: { readonly classes?: readonly AgentClass[]; readonly use?: AgentUse } = {},
 ): Promise<string> {
   const found = await findAgent(cli.environment, given, classes);
   switch (found.kind) {
     case "found":
-      return found.name;
+      return /^(?:ocf:+)?[^:]+$/i.test(given) ? preferred(cli, found.name, use) : found.name;
     case "several":
       throw new CommandFailure(
         EXIT.multiple,
@@ -172,6 +175,18 @@ export async function agentNamed(
       throw new CommandFailure(EXIT.notFound, message);
     }
   }
+}
+
+async function preferred(cli: Cli, found: string, use?: AgentUse): Promise<string> {
+  const [, provider, type = ""] = found.split(":");
+  if (provider !== "heartbeat" && provider !== "quorate") return found;
+  const own = await ownAgentFor(cli.environment, type, use ?? { parameters: [], isCloned: false });
+  if (own === null) return found;
+  const name = own.objection === null ? own.name : found;
+  const reason = name === own.name ? "" : `, because ${own.name} ${own.objection}`;
+  // A description begins with the name anyway
+  if (use !== undefined) cli.environment.writeError(`Using ${name}${visibleText(reason)}\n`);
+  return name;
 }
 
 async function machineName({ environment }: Cli): Promise<string> {

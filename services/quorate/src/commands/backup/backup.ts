@@ -37,6 +37,7 @@ import { planRecipients, recipientsInstruction } from "./backup-recipients.ts";
 import { restoreStorageRecords, storageInstructions } from "./backup-storage.ts";
 import { fetchSharedSinks, nameOf } from "../notify/shared-recipients.ts";
 import { restored } from "./merge-backup.ts";
+import { withChosenAgents } from "../../targets/check/choose-agents.ts";
 import { checkWithWitnesses } from "../../targets/witnesses.ts";
 
 interface RestoreOptions {
@@ -167,8 +168,12 @@ async function readBackup(cli: Cli, name: string, text: string): Promise<Cib> {
     checkText(text, true, { witnesses }),
   );
   for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
-  if (cib !== null && issues.every(({ severity }) => severity === "warning")) return cib;
-  throw new QuorateError("QUORATE_CIB_INVALID", `${name} is not valid (${countText(issues)})`);
+  if (cib === null || issues.some(({ severity }) => severity !== "warning"))
+    throw new QuorateError("QUORATE_CIB_INVALID", `${name} is not valid (${countText(issues)})`);
+  // A backup has the agents that its cluster had stored
+  if (originOf(text) !== null) return cib;
+  const root = await withChosenAgents(cli, { name, text }, () => cib.root);
+  return root === null ? cib : { ...cib, root };
 }
 
 function requireSameCluster(name: string, text: string, cluster: string): void {

@@ -1,5 +1,5 @@
 /** Tests creating resources in pcs syntax, using a CIB file and agents in a temporary directory. */
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { emptyCib, parseCib, serializeCib } from "@quorate/cib";
@@ -299,24 +299,6 @@ describe("a running cluster", () => {
       expect(errors).not.toContain("glass");
     },
   );
-
-  test("warns if the daemon's systemd unit is enabled, but accepts the resource", async () => {
-    copyFileSync(
-      join(directory, "agents/heartbeat/Shelf"),
-      join(directory, "agents/heartbeat/nginx"),
-    );
-    const create = "resource create web nginx board=oak --dry-run";
-    const client = running();
-    expect(await quorate(create, client), errors).toBe(0);
-    expect(errors).not.toContain("nginx.service");
-    const wants = join(directory, "etc/systemd/system/multi-user.target.wants");
-    mkdirSync(wants, { recursive: true });
-    writeFileSync(join(wants, "nginx.service"), "");
-    expect(await quorate(create, client), errors).toBe(0);
-    expect(errors).toMatch(
-      /^warning: web: nginx.service is enabled.* systemctl disable --now nginx.service$/m,
-    );
-  });
 
   test.runIf(HAS_SANDBOX)("rejects a resource whose agent needs a missing program", async () => {
     const client = running();

@@ -2,7 +2,7 @@
  * `quorate resource create`, `update`, `clone`, `group` and `fence create`: configuration without
  * XML.
  */
-import type { AgentClass } from "@quorate/agent-discovery";
+import type { AgentClass, AgentUse } from "@quorate/agent-discovery";
 import { type Cli, CommandFailure, EXIT, parseSeconds } from "@quorate/cli";
 import { type CreateIntent, updateIntents } from "@quorate/operations";
 import type { Command } from "commander";
@@ -39,7 +39,11 @@ export function addCreateCommand(resource: Command, cli: Cli): void {
     create,
     async (id: string, agent: string, given: readonly string[], how: CreateOptions) => {
       const definition = readDefinition(given, `resource create ${CREATE}`);
-      const name = await wholeName(cli, agent, { isForced: how.force === true, classes: ["ocf"] });
+      const name = await wholeName(cli, agent, {
+        isForced: how.force === true,
+        classes: ["ocf"],
+        use: { parameters: [...definition.parameters], isCloned: definition.clone !== undefined },
+      });
       return [placed({ kind: "create", id, agent: name, ...definition }, how)];
     },
   );
@@ -82,11 +86,16 @@ interface Search {
    */
   readonly isForced: boolean;
   readonly classes: readonly AgentClass[];
+  readonly use?: AgentUse;
 }
 
-async function wholeName(cli: Cli, agent: string, { isForced, classes }: Search): Promise<string> {
+async function wholeName(
+  cli: Cli,
+  agent: string,
+  { isForced, ...search }: Search,
+): Promise<string> {
   try {
-    return await agentNamed(cli, agent, classes);
+    return await agentNamed(cli, agent, search);
   } catch (error) {
     if (isForced && error instanceof CommandFailure) return agent;
     throw error;

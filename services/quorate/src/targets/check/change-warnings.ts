@@ -15,7 +15,12 @@ import {
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import type { CibOperation, CibSection } from "@quorate/wire";
-import { conflictWarnings, missingDeviceIssues, nodeAddressIssues } from "@quorate/health";
+import {
+  bootIssues,
+  conflictWarnings,
+  missingDeviceIssues,
+  nodeAddressIssues,
+} from "@quorate/health";
 import { overwrittenState, warningOf } from "@quorate/operations";
 import type { Cli } from "@quorate/cli";
 import { askAgents, pvfs2Warnings } from "@quorate/agent-discovery";
@@ -80,6 +85,7 @@ async function newAgentWarnings(
     ...agentWarnings(after, resources, factsOf).filter(({ message }) => !known.has(message)),
     ...nodeAddressIssues({ before, after }, evidence.nodeAddresses),
     ...(isFile ? [] : missingDeviceIssues({ before, after }, evidence.deviceReports)),
+    ...bootIssues({ before, after }, evidence.deviceReports),
     ...(await pvfs2Warnings(cli.environment, { before, after, isLive: true })),
   ];
 }

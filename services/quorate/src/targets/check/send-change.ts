@@ -7,6 +7,7 @@ import {
   parseXml,
   requireLoadableSize,
   serializeXml,
+  upgradeCib,
   upgradeFragment,
   withCanonicalCase,
 } from "@quorate/cib";
@@ -16,6 +17,7 @@ import { type Issue, QuorateError } from "@quorate/core";
 import type { CibOperation } from "@quorate/wire";
 import { checkText } from "@quorate/agent-discovery";
 import { changeWarnings } from "./change-warnings.ts";
+import { withChosenAgents } from "./choose-agents.ts";
 import { warnOfHolds } from "../hold-warnings.ts";
 import { checkWithWitnesses } from "../witnesses.ts";
 
@@ -48,7 +50,13 @@ export async function sendChange(
   if (issues.some(({ severity }) => severity === "error")) {
     throw new QuorateError("QUORATE_CIB_INVALID", `the XML is not valid (${countText(issues)})`);
   }
-  const sent = { ...operation, xml: checked.xml };
+  const chosen =
+    isLive && operation.kind !== "delete"
+      ? await withChosenAgents(cli, { name, text: xml }, (given) =>
+          whole ? upgradeCib(given).root : upgradeFragment(given, operation).xml,
+        )
+      : null;
+  const sent = { ...operation, xml: chosen === null ? checked.xml : serializeXml(chosen) };
   for (const issue of await changeWarnings(cli, sent)) {
     cli.environment.writeError(`${issueLine(name, issue)}\n`);
   }
