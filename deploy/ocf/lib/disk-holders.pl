@@ -2,7 +2,9 @@
 # `umount -l`, or in another mount namespace. Part of file-system.pl. Licence: Apache-2.0.
 use strict;
 
-our $OCF_ERR_GENERIC;
+our ($OCF_ERR_GENERIC, $OCF_STOP_BLOCKED);
+# True if a stop that leaves the disk in use is to block the resource, and not fence the node.
+our $holders_block;
 
 my $OCF_MAY_BE_RUNNING = 202;
 my $RELEASE_MS_MAX = 3_000;
@@ -87,6 +89,7 @@ sub report_holder {
 
 # Returns the exit code for a disk that is in use on this node. A look ignores a plain error.
 sub held_code {
+    return $OCF_STOP_BLOCKED if $holders_block;
     return is_look() ? $OCF_MAY_BE_RUNNING : $OCF_ERR_GENERIC;
 }
 

@@ -5,7 +5,7 @@
 # system whose report it was granted. Another cluster manager neither asks for reports nor grants.
 use strict;
 
-our ($OCF_ERR_GENERIC, $OCF_OTHER_DISK);
+our ($OCF_ERR_GENERIC, $OCF_ERR_INSTALLED, $OCF_OTHER_DISK);
 
 my $LOOKUP_MS = 2_000;
 # util-linux: blkid(8).
@@ -18,23 +18,53 @@ my %IS_IMMUTABLE = map { $_ => 1 } qw(cramfs erofs iso9660 romfs squashfs);
 # noload, because they still delete the files that were open at the last unmount.
 my %HAS_PASSIVE_READER = map { $_ => 1 } qw(exfat ext2 udf vfat);
 
-# Exits without a change unless the start was granted the file system on the device. Returns its
-# report, or ''. $is_prepared is true if the device's cached blocks have been dropped.
+my $is_reported;
+
+# Exits without a change unless the file system on the device is the required one, and the start was
+# granted it. Returns its report, or ''. $is_prepared is true if the device's cached blocks have
+# been dropped.
 sub require_grant {
     my ($device, $is_prepared) = @_;
     return '' if !$ENV{QUORATE_REPORT_DISK};
-    unlink report_file();
-    return '' if !$is_prepared && !may_have_signature($device);
-    my $run = sub { in_time("device $device", @_) };
-    $run->('blockdev', '--flushbufs', $device) if !$is_prepared;
-    my $report = describe_disk($device, parameter('fstype'), $run, wants_read_only());
+    unlink report_file(), number_file();
+    my $report = '';
+    if ($is_prepared || may_have_signature($device)) {
+        my $run = sub { in_time("device $device", @_) };
+        $run->('blockdev', '--flushbufs', $device) if !$is_prepared;
+        $report = describe_disk($device, parameter('fstype'), $run, wants_read_only());
+    }
     my $granted = manager_says('quorate_disk');
     finish($OCF_ERR_GENERIC, "blkid cannot identify a file system on $device")
-        if !defined $report && $granted ne '';
+        if !defined $report && ($granted ne '' || required_fields());
+    require_same_disk($OCF_ERR_INSTALLED, $device, $report);
     return '' if !length $report;
-    print_report($report);
-    return $report if $granted eq '' || $granted eq $report;
+    my $is_granted = $granted eq '' || $granted eq $report;
+    # The cluster must not take an older copy for the resource's disk; see renew_number.
+    print_report($report) if !$is_granted || !minimum_number();
+    return $report if $is_granted;
     finish($OCF_OTHER_DISK, "the cluster has yet to allow the file system on $device");
+}
+
+# Exits with $code if the report lacks a field that the cluster requires. undef is no report.
+sub require_same_disk {
+    my ($code, $device, $report) = @_;
+    return if !defined $report;
+    my %has = map { $_ => 1 } split / /, $report;
+    my ($missing) = grep { !$has{$_} } required_fields() or return;
+    my ($name, $wanted) = split /=/, $missing, 2;
+    my ($found) = $report =~ /(?:^| )\Q$name\E=(\S+)/;
+    my $what = $name eq 'uuid' ? 'has another file system' : 'is another disk';
+    finish($code, "$device $what (" . (defined $found ? "\U$name\E $found" : "no \U$name\E")
+        . ') than ' . base_name() . " has last had (\U$name\E $wanted). " . disk_remedy());
+}
+
+sub required_fields {
+    my @fields = split ' ', manager_says('quorate_disk_required');
+    return @fields;
+}
+
+sub disk_remedy {
+    return 'Attach the right disk, or run `quorate resource accept-disk ' . base_name() . '`';
 }
 
 # True for an image, or for a device under a type that need not have one, such as a Lustre target.
@@ -46,20 +76,42 @@ sub may_have_signature {
 
 # Reports the file system of a mount. A recurring monitor repeats the last report, since it must not
 # wait for the disk. Only a successful reading is kept, so the next monitor repeats a failed one.
-# An action does not fail for lack of a report.
+# Returns the report, '' if the mount needs none, or undef if it is not known.
 sub report_mount {
     my ($mount) = @_;
-    return if !$ENV{QUORATE_REPORT_DISK} || !holds_disk($mount);
+    return undef if !$ENV{QUORATE_REPORT_DISK};
+    return '' if !holds_disk($mount);
     my $key = report_key($mount);
     my ($report) = (read_file(report_file()) // '') =~ /^\Q$key\E(.*)/s;
-    if (!defined $report || !manager_says('interval')) {
-        my $run = sub { run_program(least(left_ms(), $LOOKUP_MS), @_) };
+    if (!defined $report || !is_recurring()) {
+        my $run = sub {
+            my @words = @_;
+            return ask_disk($LOOKUP_MS, sub { become(@words) });
+        };
         my $is_read_only = wants_read_only() && is_read_only($mount);
         my $found = describe_disk($mount->{source}, $mount->{fstype}, $run, $is_read_only);
-        $report = $found || $report // '';
+        $report = $found || ($report // $found);
         keep_report($mount, $report) if defined $found;
     }
-    print_report($report) if $report ne '';
+    print_report($report) if length $report;
+    return $report;
+}
+
+# Fails a probe that finds another file system than the recorded one, or an older copy of it.
+sub verify_for_monitor {
+    my ($mount, $report) = @_;
+    require_same_disk($OCF_ERR_GENERIC, $mount->{source}, $report) if !is_recurring();
+    report_number($mount) if length $report;
+}
+
+# The same for a start that finds the directory mounted. It also fails if it cannot tell.
+sub verify_for_adoption {
+    my ($mount) = @_;
+    my $report = report_mount($mount);
+    finish($OCF_ERR_GENERIC, "blkid cannot identify a file system on $mount->{source}")
+        if !defined $report && (required_fields() || minimum_number());
+    require_same_disk($OCF_ERR_GENERIC, $mount->{source}, $report);
+    renew_number($mount, $report // '', 0);
 }
 
 sub keep_report {
@@ -81,10 +133,11 @@ sub is_read_only {
     return $mount->{fs_options} =~ /^ro\b/ ? 1 : 0;
 }
 
-# Unbuffered, because a child process would print the buffer again, and a timeout would lose it.
+# Prints only an action's first report. Unbuffered, because a child process would print the buffer
+# again, and a timeout would lose it.
 sub print_report {
     my ($report) = @_;
-    syswrite STDOUT, "quorate-disk: $report\n";
+    syswrite STDOUT, "quorate-disk: $report\n" if !$is_reported++;
 }
 
 # Returns the report for a device, '' if it has no UUID or needs no holder, or undef if it could not
@@ -105,7 +158,7 @@ sub describe_disk {
         [copies => is_true(parameter('uuid_is_shared')) ? 'yes' : ''],
         ['per-node' => is_true(parameter('force_clones')) ? 'yes' : ''],
     );
-    return join(' ', 'uuid=' . as_word($uuid, $UUID_LENGTH_MAX),
+    return join(' ', 'uuid=' . uuid_word($uuid),
         map { "$_->[0]=" . as_word($_->[1], $VALUE_LENGTH_MAX) } grep { $_->[1] ne '' } @fields);
 }
 
@@ -155,6 +208,11 @@ sub wwid_of {
         /^(?:(?:part(\d+)-)?mpath-(?:[23]|eui\.)|naa\.|eui\.)([0-9a-f]{16,})$/i or return '';
     return '' if $id !~ /[^0]/;
     return join('-', lc $id, $partition // $mapped // ());
+}
+
+sub uuid_word {
+    my ($uuid) = @_;
+    return as_word($uuid, $UUID_LENGTH_MAX);
 }
 
 sub as_word {

@@ -13,7 +13,8 @@ BEGIN {
     my $folder = __FILE__ =~ s{[^/]*\z}{}r;
     require "$folder$_.pl"
         for qw(agent mounts mount-record mount-owner mount-covers mount-users),
-        qw(disk-holders disk-identity disk-paths foreign-directories other-agents);
+        qw(attributes disk-holders disk-identity disk-number disk-paths disk-watch),
+        qw(foreign-directories other-agents);
 }
 
 # File systems that several nodes may mount at once.
@@ -197,38 +198,63 @@ sub start {
     my $directory = mount_point() // finish($OCF_ERR_CONFIGURED, 'directory leads to /');
     my @mounts = mounted_at($directory);
     return adopt($mounts[-1]) if @mounts;
-    refuse_foreign_directories($OCF_ERR_GENERIC, $directory, uptime_ms() + left_ms(),
-        recorded_disk(), configured_disk());
-    # Without a record, the stop after a failed start has no reason to touch the disk.
-    forget_mount() if !grep { is_held($_) || mounted_at($_->{directory}) } recorded_disk();
+    refuse_used_disk($directory);
     my ($below) = grep { is_within($_->{directory}, $directory) } read_mounts();
     finish($OCF_ERR_GENERIC, "a mount on $directory would hide the one on $below->{directory}")
         if defined $below;
 
+    my ($device, $is_disk, $report) = identify_device();
+    check_disk($device) if $is_disk && needs_fsck();
+    mount_device($device, $directory);
+    accept_mount($directory, $report);
+    return $OCF_SUCCESS;
+}
+
+# Fails a start if something else on this node uses the disk.
+sub refuse_used_disk {
+    my ($directory) = @_;
+    refuse_foreign_directories($OCF_ERR_GENERIC, $directory, uptime_ms() + left_ms(),
+        recorded_disk(), configured_disk());
+    # Without a record, the stop after a failed start has no reason to touch the disk.
+    forget_mount() if !grep { is_held($_) || mounted_at($_->{directory}) } recorded_disk();
+}
+
+# Exits unless the start may mount the device. Returns its path, whether it is a block device, and
+# its report.
+sub identify_device {
     my $device = find_device();
     my $is_disk = is_disk($device);
     prepare_disk($device) if $is_disk;
-    my $report = require_grant($device, $is_disk);
-    check_disk($device) if $is_disk && needs_fsck();
-    mount_device($device, $directory);
-    for my $mount (mounted_at($directory)) {
-        record_mount($mount);
-        keep_report($mount, $report) if $report ne '';
-    }
-    return $OCF_SUCCESS;
+    return ($device, $is_disk, require_grant($device, $is_disk));
+}
+
+# Records the mount that this start has made, and exits if it is an older copy.
+sub accept_mount {
+    my ($directory, $report) = @_;
+    my ($mount) = reverse mounted_at($directory) or return;
+    record_mount($mount);
+    keep_report($mount, $report) if $report ne '';
+    renew_number($mount, $report, 1);
 }
 
 # Starts on an existing mount, but only if it is certain to be ours.
 sub adopt {
     my ($mount) = @_;
     refuse_other_subvolume($mount);
+    require_owner($mount, 'ours');
+    record_mount($mount);
+    verify_for_adoption($mount);
+    return examine($mount);
+}
+
+# Fails a start unless `owner_of` gives one of the accepted answers.
+sub require_owner {
+    my ($mount, @accepted) = @_;
     my ($owner, $device) = (owner_of($mount), parameter('device'));
+    return if grep { $_ eq $owner } @accepted;
     my $found = "$mount->{directory} has $mount->{source} ($mount->{fstype}) mounted";
     finish($OCF_ERR_GENERIC, "$found instead of $device: unmount it") if $owner eq 'foreign';
-    finish($OCF_ERR_GENERIC, "$found, which cannot be identified as $device") if $owner ne 'ours';
-    record_mount($mount);
-    report_mount($mount);
-    return examine($mount);
+    finish($OCF_ERR_GENERIC, "$found, which cannot be identified as $device");
 }
 
 sub refuse_other_subvolume {
@@ -244,9 +270,7 @@ sub stop {
     my $until_ms = uptime_ms() + $limit_ms;
     my $directory = mount_point() // return $OCF_SUCCESS;
     my @mounts = own_mounts($directory);
-    # If this stop fails after the unmount, later actions must still know the disk.
-    my ($disk) = grep { holds_disk($_) && !is_other_subvolume($_) } @mounts;
-    record_mount($disk) if defined $disk && !recorded_mount();
+    my $disk = remember_disk(@mounts);
     set_covers_aside($directory, @mounts);
     remove_status_file() if check_level() == 20 && @mounts;
     unmount_all($directory, $until_ms, @mounts);
@@ -263,7 +287,17 @@ sub stop {
     return $OCF_SUCCESS;
 }
 
+# Returns the mount that has our disk, or undef. Records it, because later actions must still know
+# the disk if a stop fails after the unmount.
+sub remember_disk {
+    my (@mounts) = @_;
+    my ($disk) = grep { holds_disk($_) && !is_other_subvolume($_) } @mounts;
+    record_mount($disk) if defined $disk && !recorded_mount();
+    return $disk;
+}
+
 sub monitor {
+    return $OCF_NOT_RUNNING if answers_search();
     my $code = status();
     unlink note_file() if $code == $OCF_NOT_RUNNING;
     return $code if $code != $OCF_SUCCESS;
@@ -310,20 +344,37 @@ sub wanted_checks {
 sub status {
     my $directory = mount_point() // return $OCF_NOT_RUNNING;
     if (my ($mount) = reverse own_mounts($directory)) {
-        # The mount may have been made by hand, or by an older version.
-        record_mount($mount) if is_recorded($mount) || owner_of($mount) eq 'ours';
-        report_mount($mount);
+        record_if_ours($mount);
+        my $report = report_mount($mount);
         refuse_other_subvolume($mount);
         my ($cover) = grep { $_->{parent} == $mount->{id} } mounted_at($directory);
         finish(held_code(), "$cover->{source} is mounted over $mount->{source} on $directory")
             if defined $cover;
+        verify_for_monitor($mount, $report);
         return examine($mount);
     }
-    my ($work) = unfinished_work(own_variable());
-    finish($OCF_ERR_GENERIC, "$work has not ended yet: its device does not answer")
-        if defined $work;
+    wait_for_unfinished(0);
     confirm_stopped($directory);
     return $OCF_NOT_RUNNING;
+}
+
+# The mount may have been made by hand, or by an older version.
+sub record_if_ours {
+    my ($mount) = @_;
+    record_mount($mount) if is_recorded($mount) || owner_of($mount) eq 'ours';
+}
+
+# If this is a look that seeks a file system, prints the answer and returns true.
+sub answers_search {
+    my $sought = manager_says('quorate_disk_sought');
+    return 0 if $sought eq '' || !is_look();
+    require(__FILE__ =~ s{[^/]*\z}{disk-search.pl}r);
+    report_search($sought);
+    return 1;
+}
+
+sub is_recurring {
+    return manager_says('interval') ? 1 : 0;
 }
 
 # Fails the action if the disk has outlived its mount point. No stop follows a probe that says
@@ -332,7 +383,7 @@ sub confirm_stopped {
     my ($directory) = @_;
     # A recurring monitor has failed either way, so waiting would only delay the recovery.
     # A look must answer quickly, and a probe that waits follows its finding.
-    my $until_ms = manager_says('interval') || is_look() ? 0 : uptime_ms() + left_ms();
+    my $until_ms = is_recurring() || is_look() ? 0 : uptime_ms() + left_ms();
     my $disk = configured_disk();
     for my $mount (recorded_disk()) {
         my ($copy) = own_copies([read_mounts()], $directory, $mount);
@@ -487,6 +538,9 @@ sub is_broken {
 sub find_device {
     my $device = resolve_device(left_ms());
     return $device if defined $device;
+    rescan_disks();
+    $device = resolve_device(left_ms());
+    return $device if defined $device;
     finish($OCF_ERR_GENERIC, 'no disk that answers on this node has ' . join('=', device_tag()));
 }
 
@@ -524,13 +578,18 @@ sub is_disk {
     };
     my ($code) = in_time("device $device", $look);
     if ($code == $IS_MISSING) {
-        # Rescan, in case another node created the partition.
-        run_program($NOTICE_MS, 'partprobe');
-        run_program($NOTICE_MS, 'udevadm', 'settle', "--exit-if-exists=$device");
+        rescan_disks("--exit-if-exists=$device");
         ($code) = in_time("device $device", $look);
     }
     finish($OCF_ERR_INSTALLED, "there is no block device $device") if $code == $IS_MISSING;
     return $code != $IS_DIRECTORY;
+}
+
+# Another node may have created the partition.
+sub rescan_disks {
+    my (@settle_options) = @_;
+    run_program(least(left_ms(), $NOTICE_MS), 'partprobe');
+    run_program(least(left_ms(), $NOTICE_MS), 'udevadm', 'settle', @settle_options);
 }
 
 # Fails the start if the disk is dead. A mount or fsck that hangs could still write later, so the

@@ -60,9 +60,8 @@ sub unnamed_disks {
     return if !defined $tag && !has_option('loop');
     my @mounts = grep { $_->{source} =~ m{^/dev/} } read_mounts() or return;
     if (defined $tag) {
-        my @words = (qw(blkid -c /dev/null -o device -t), qq($tag="$value"), '--');
-        my (undef, $text) =
-            run_program(least(left_ms(), $LOOKUP_MS), @words, map { $_->{source} } @mounts);
+        my @words = tag_search_command($tag, $value, map { $_->{source} } @mounts);
+        my (undef, $text) = run_program(least(left_ms(), $LOOKUP_MS), @words);
         my %has_tag = map { $_ => 1 } split /\n/, $text;
         return grep { $has_tag{$_->{source}} } @mounts;
     }
@@ -71,6 +70,12 @@ sub unnamed_disks {
         $_->{source} eq $image
             || (read_file(block_device($_) . '/loop/backing_file') // '') eq "$image\n";
     } @mounts;
+}
+
+# The command prints those of the given devices that have the label or UUID, and opens no other.
+sub tag_search_command {
+    my ($tag, $value, @devices) = @_;
+    return (qw(blkid -c /dev/null -o device -t), qq($tag="$value"), '--', @devices);
 }
 
 # Returns the mounts in @$all that a stop removes together with $of, which may be gone already:

@@ -1,5 +1,8 @@
-# Recognizes the mounts of resources with ocf:heartbeat:Filesystem. That agent leaves no record, so
-# only the cluster's configuration can identify them. Part of file-system.pl. Licence: Apache-2.0.
+# Recognizes the unrecorded mounts of resources with another provider's Filesystem agent, by the
+# cluster's configuration. Part of file-system.pl. Licence: Apache-2.0.
+#
+# A site's own agent leaves no record. A mount of ocf:heartbeat:Filesystem has none until
+# file-system-guard has seen it, and after an upgrade that takes a monitor.
 use strict;
 
 my $configured;

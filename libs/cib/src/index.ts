@@ -3,6 +3,7 @@ export {
   agentWarnings,
   changedResources,
   definitionsOf,
+  guardParameters,
   resourcesOf,
   templateOf,
 } from "./check/agent-warnings.ts";

@@ -287,6 +287,7 @@ function createRunners({ config, log, closers, starter, ...init }: RunnerContext
     directories: paths.ocfAgents,
     host,
     helpers: agentHelpers(config, shipped, log),
+    shipped,
     environment: paths.agentEnvironment,
     ...(tools && { tools: () => ({ ...tools(), ...nodeAddressVariable(config) }) }),
     start: starter.run,

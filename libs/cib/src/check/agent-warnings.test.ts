@@ -46,6 +46,18 @@ function warningsOf(resources: string, facts: AgentFacts | null = MOUNT): readon
 test.each([
   { name: "accepts valid parameters", resources: disk(set("device", "directory")), want: [] },
   {
+    name: "accepts uuid_is_shared only for the agent that the executor guards",
+    resources: ["heartbeat", "site"]
+      .map((provider) =>
+        disk(
+          set("device", "directory", "uuid_is_shared"),
+          `class="ocf" provider="${provider}" type="Filesystem"`,
+        ),
+      )
+      .join(""),
+    want: ["disk: ocf:site:Filesystem has no parameter uuid_is_shared"],
+  },
+  {
     name: "reports a misspelt required parameter once",
     resources: disk(set("device", "directroy", "directroy")),
     want: ["disk: ocf:test:mount has no parameter directroy; did you mean directory?"],

@@ -66,6 +66,11 @@ export function agentWarnings(
   });
 }
 
+/** Returns the parameters that the executor's guard around an agent adds to the agent's own. */
+export function guardParameters(agent: string): readonly string[] {
+  return /^ocf:(?:heartbeat:|external:)?Filesystem$/.test(agent) ? ["uuid_is_shared"] : [];
+}
+
 /** Returns the full agent name, such as `ocf:heartbeat:IPaddr2`. */
 export function agentName(definition: XmlElement): string {
   const parts = ["class", "provider", "type"];
@@ -131,7 +136,7 @@ function parameterWarnings(
   { agent, facts }: Known,
 ): Issue[] {
   const { parameters } = facts;
-  const names = new Set(parameters.map(({ name }) => name));
+  const names = new Set([...parameters.map(({ name }) => name), ...guardParameters(agent)]);
   const unknown = new Map<string, XmlElement>();
   const wrong: Issue[] = [];
   for (const pair of children(resource, "instance_attributes").flatMap(pairsOf)) {

@@ -1,5 +1,5 @@
 /** Resolves agent names, and checks parameters and clone options against an agent's metadata. */
-import { isTrue } from "@quorate/cib";
+import { guardParameters, isTrue } from "@quorate/cib";
 import {
   type DraftElement,
   type Pairs,
@@ -70,7 +70,7 @@ export function checkParameters(
 ): void {
   const name = agentNameOf(call, primitive);
   const old = pairsIn(primitive.named("instance_attributes"));
-  const names = agent.parameters.map((one) => one.name);
+  const names = [...agent.parameters.map((one) => one.name), ...guardParameters(name)];
   const allowed = [...names, ...(name.startsWith("ocf:") ? TRACING : []), ...old.keys()];
   for (const key of [...given.keys()].filter((one) => !allowed.includes(one)))
     call.unlessForced(`${name} has no parameter ${key}${suggestion(key, names)}`);

@@ -20,6 +20,7 @@ import {
 import { type AgentHelpers, NO_HELPERS } from "../tools/send-arp-fallback.ts";
 import { type AgentRunner, notInstalled, processRun } from "./agent-run.ts";
 import { captureHang } from "./capture-hang.ts";
+import { withDiskGuard } from "./guard-file-system.ts";
 import { runMarker } from "./reap-leftover-agents.ts";
 import { createReloadReporter } from "./report-reload-support.ts";
 import { spawnWithRetry } from "./spawn-with-retry.ts";
@@ -43,6 +44,8 @@ export interface OcfRunnerOptions {
   readonly directories: readonly string[];
   readonly host: AgentHost;
   readonly helpers?: AgentHelpers;
+  /** The directory of Quorate's own agent files. Default: none, so no agent is guarded. */
+  readonly shipped?: string | null;
   /**
    * Returns the environment variables that make agents use Quorate's versions of Pacemaker's tools
    * (see agent-tools.ts). Default: no variables, so agents use the tools installed on the system.
@@ -59,6 +62,7 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
     directories,
     host,
     helpers = NO_HELPERS,
+    shipped = null,
     tools = () => ({}),
     environment = "",
     start,
@@ -82,9 +86,9 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
       ...(usesDisk(operation.agent) && { [DISK_REPORT_VARIABLE]: "1" }),
     };
     const { task, timeoutMs } = operation;
+    const resolved = withResolvedDirectory(command);
     const run = {
-      command: withResolvedDirectory(command),
-      args: [task],
+      ...withDiskGuard(resolved, { found: command, task, shipped }),
       env,
       timeoutMs,
       inspect: captureHang,
@@ -93,7 +97,7 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
     };
     const askMetaData = (limitMs: number = META_DATA_TIMEOUT_MS): Promise<RunResult> => {
       const call = { ...operation, task: "meta-data", intervalMs: 0, parameters: {} };
-      const plain = { command: run.command, env: operationEnvironment(call, host), cwd: "/" };
+      const plain = { command: resolved, env: operationEnvironment(call, host), cwd: "/" };
       const limits = { timeoutMs: limitMs, outputLimit: META_DATA_BYTES_MAX };
       return (start ?? runProcess)({ ...plain, args: [call.task], ...limits }).result;
     };

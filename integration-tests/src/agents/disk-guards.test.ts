@@ -1,0 +1,195 @@
+/** Tests the disk checks that hold for Quorate's agent and, through the guard, for Debian's. */
+import { join } from "node:path";
+import { installation } from "@quorate/fixtures/installation";
+import { DISK_REPORT_VARIABLE, exitReason } from "@quorate/ocf";
+import { describe, expect, test } from "vitest";
+import { AGENT_PROVIDERS, type AgentProvider } from "../testbed/agents.ts";
+import { findResourceAgents } from "../testbed/resource-agents.ts";
+import { startAgentSandbox } from "./agent-sandbox.ts";
+import { canCompareAgents } from "./compare-agents.ts";
+
+const OCF = join(installation.root, "deploy", "ocf");
+const debianRoot = (await findResourceAgents(installation.cacheDir)) ?? "";
+const RECURRING = { CRM_meta_interval: "10000" };
+const LOOK = { CRM_meta_quorate_look: "true" };
+const REMEDY = "Attach the right disk, or run `quorate resource accept-disk fs`";
+
+/** A name that begins with `CRM_meta_` is a meta attribute. */
+type Parameters = Readonly<Record<string, string>>;
+
+interface Node {
+  readonly uuid: string;
+  /** Returns the exit code, the lines of the contract with U for the UUID, and the reason. */
+  readonly call: (action: string, parameters?: Parameters) => Promise<string>;
+  readonly shell: (script: string) => Promise<string>;
+}
+
+/** Runs `steps` in a sandbox in which /run/disk has an ext4 with a UUID of its own. */
+async function onNode(
+  provider: AgentProvider,
+  steps: (node: Node) => Promise<void>,
+): Promise<void> {
+  const sandbox = await startAgentSandbox();
+  const uuid = crypto.randomUUID();
+  const call: Node["call"] = async (action, parameters = {}) => {
+    const all = { device: "/run/disk", directory: "/run/mnt", fstype: "ext4", ...parameters };
+    const debian = join(debianRoot, "resource.d/heartbeat/Filesystem");
+    const command =
+      provider === "quorate"
+        ? [join(OCF, "quorate/Filesystem"), action]
+        : [join(OCF, "lib/file-system-guard"), action, debian];
+    const { code, stdout, stderr } = await sandbox.run(command, {
+      OCF_ROOT: debianRoot,
+      OCF_RESOURCE_INSTANCE: "fs",
+      OCF_EXIT_REASON_PREFIX: "ocf-exit-reason:",
+      HA_RSCTMP: "/run/resource-agents",
+      [DISK_REPORT_VARIABLE]: "1",
+      ...Object.fromEntries(
+        Object.entries(all).map(([name, value]) => [`OCF_RESKEY_${name}`, value]),
+      ),
+    });
+    const lines = stdout.match(/(?<=^quorate-disk(?:: |-)).*/gm) ?? [];
+    return [code, ...lines, exitReason(stderr)]
+      .filter((part) => part !== "")
+      .join("; ")
+      .replaceAll(uuid, "U")
+      .replaceAll(/\/dev\/loop\d+/g, "/run/disk");
+  };
+  try {
+    await sandbox.shell(`
+      ln -s "$(mktemp "${process.env["QUORATE_TEST_DIR"]}/disk-XXXXXX")" image
+      truncate -s 8M image; mkfs.ext4 -q -U ${uuid} image; mkdir mnt hand
+      ln -s "$(losetup -f --show image)" disk`);
+    await steps({ uuid, call, shell: (script) => sandbox.shell(script) });
+  } finally {
+    await sandbox.shell(`losetup -d "$(readlink disk)"`).finally(() => sandbox.remove());
+  }
+}
+
+function numbers(minimum: number | null, number: number): Parameters {
+  return {
+    ...(minimum !== null && { CRM_meta_quorate_disk_minimum: String(minimum) }),
+    CRM_meta_quorate_disk_number: String(number),
+  };
+}
+
+function older(has: string, minimum: number): string {
+  return `/run/disk has an older copy of the file system (${has}) than fs has last had (start number ${minimum}). ${REMEDY}`;
+}
+
+describe.runIf(canCompareAgents).each(AGENT_PROVIDERS)("ocf:%s:Filesystem", (provider) => {
+  const check = (name: string, steps: (node: Node) => Promise<void>): void =>
+    test.concurrent(name, () => onNode(provider, steps));
+
+  check("a start mounts only the required and granted disk", async ({ uuid, call, shell }) => {
+    const before = await shell("debugfs -w -R 'ssv state 0' disk >&2; md5sum <image");
+    const start = (required: string): Promise<string> =>
+      call("start", {
+        run_fsck: "force",
+        CRM_meta_quorate_disk: "none",
+        CRM_meta_quorate_disk_required: required,
+      });
+    expect(await start("uuid=b")).toBe(
+      `5; /run/disk has another file system (UUID U) than fs has last had (UUID b). ${REMEDY}`,
+    );
+    expect(await start(`uuid=${uuid} wwid=6`)).toMatch(/^5; \S+ is another disk \(no WWID\)/);
+    expect(await start(`uuid=${uuid}`)).toMatch(/^203; uuid=U; /);
+    expect(await shell("sync; md5sum <image")).toBe(before);
+    await shell("mkfs.ext4 -q -F -U clear disk");
+    expect(await start("uuid=b")).toMatch(/^5; \S+ has another file system \(no UUID\)/);
+  });
+
+  check("another disk that is mounted fails only a probe and a start", async ({ call, shell }) => {
+    await shell("mount disk mnt");
+    const required = { CRM_meta_quorate_disk_required: "uuid=b" };
+    expect(await call("monitor", { ...required, ...RECURRING })).toBe("0; uuid=U; number: 0");
+    for (const action of ["monitor", "start"])
+      expect(await call(action, required)).toMatch(/^1; uuid=U; \S+ has another file system/);
+    await shell(`rm resource-agents/*.disk; mount --bind /bin/false "$(command -v blkid)"`);
+    expect(await call("monitor", required)).toBe("0");
+    expect(await call("start", required)).toMatch(/^1; blkid cannot identify/);
+    expect(await call("stop")).toBe("0");
+  });
+
+  check("each start raises the number, and an older copy is refused", async ({ call, shell }) => {
+    expect(await call("start", numbers(3, 4))).toBe(`5; ${older("no start number", 3)}`);
+    expect(await call("monitor")).toBe("7");
+    expect(await call("start", numbers(null, 4))).toBe("0; uuid=U; number: 4");
+    // A copy of the mounted disk has the number, so it was synced
+    await shell("cp image copy; e2fsck -p copy; debugfs -R 'ea_list /' copy | grep 'start.*\"4\"'");
+    expect(await call("monitor", RECURRING)).toBe("0; uuid=U; number: 4");
+    expect(await call("start", numbers(4, 2))).toBe("0; uuid=U; number: 5");
+    for (const action of ["monitor", "start"])
+      expect(await call(action, numbers(6, 7))).toMatch(/^1; uuid=U; .*older copy/);
+    expect(await call("stop")).toBe("0");
+    expect(await call("start", numbers(6, 7))).toBe(`5; ${older("start number 5", 6)}`);
+    const last = Number.MAX_SAFE_INTEGER;
+    expect(await call("start", numbers(5, last))).toBe(`0; uuid=U; number: ${last}`);
+    expect(await call("start", numbers(last, 1))).toBe("0; uuid=U");
+  });
+
+  check("a read-only mount only compares, and a failed write fails nothing", async (node) => {
+    const { call, shell } = node;
+    expect(await call("start", { options: "ro", ...numbers(1, 2) })).toMatch(/^5; /);
+    expect(await call("start", { options: "ro", ...numbers(null, 2) })).toBe("0; uuid=U");
+    await shell("mount -o remount,rw mnt; chattr +i mnt");
+    expect(await call("stop")).toBe("0");
+    expect(await call("start", numbers(null, 2))).toBe("0; uuid=U");
+    expect(await call("monitor", RECURRING)).toBe("0; uuid=U; number: 0");
+  });
+
+  check("a look tells which disks the node sees", async ({ uuid, call, shell }) => {
+    // Hides the other disks of this machine
+    await shell(`mkdir block; ln -s /sys/block/$(basename $(readlink disk)) block
+      e2label disk fs-$$; e2label disk >label; mount --bind block /sys/class/block`);
+    const look = (sought: string, device = "/run/disk"): Promise<string> =>
+      call("monitor", { ...LOOK, CRM_meta_quorate_disk_sought: sought, device });
+    expect(await look(uuid)).toBe("7; uuid=U recorded=yes");
+    expect(await look("b")).toBe("7; uuid=U recorded=no");
+    expect(await look("b", `-L ${(await shell("cat label")).trim()}`)).toMatch(/^7; uuid=U /);
+    expect(await look(uuid, "/run/absent")).toBe("7; uuid=none recorded=yes");
+    await shell("mknod drbd b 147 99");
+    expect(await look(uuid, "/run/drbd")).toBe("7");
+    await shell("wipefs -a disk");
+    expect(await look(uuid)).toBe("7; uuid=none recorded=no");
+    await shell(`mount --bind /bin/false "$(command -v dd)"`);
+    expect(await look(uuid)).toBe("7");
+  });
+
+  check("a mount by hand counts as a use of the disk", async ({ call, shell }) => {
+    await shell("mount disk hand");
+    await expectInUse(call, "/run/disk is mounted on /run/hand, not on /run/mnt");
+    await shell("umount hand");
+    expect([await call("stop"), await call("monitor")]).toEqual(["0", "7"]);
+  });
+
+  check("file systems without a disk are left to the agent", async ({ call, shell }) => {
+    const bind = { device: "/run/hand", fstype: "none", options: "bind" };
+    for (const parameters of [{ device: "none", fstype: "tmpfs" }, bind]) {
+      const all = { ...parameters, ...numbers(null, 2) };
+      const results: string[] = [];
+      for (const action of ["start", "monitor", "stop", "monitor"])
+        results.push(await call(action, all));
+      expect(results).toEqual(["0", "0", "0", "7"]);
+    }
+    await shell("! mountpoint mnt");
+  });
+
+  check("a failed mount is reported with its reason", async ({ call }) => {
+    expect(await call("start", { options: "unknown" })).toMatch(/^1; uuid=U; .*mount.*\/run\/mnt/);
+  });
+});
+
+async function expectInUse(call: Node["call"], reason: string): Promise<void> {
+  // Each action but the look waits for the disk to become free, until its timeout
+  const brief = { CRM_meta_timeout: "2500" };
+  const results = await Promise.all([
+    call("monitor", LOOK),
+    call("monitor", brief),
+    call("start", brief),
+    call("stop", brief),
+  ]);
+  expect(results).toEqual(
+    [202, 1, 1, 201].map((code) => expect.stringContaining(`${code}; ${reason}`)),
+  );
+}
