@@ -13,6 +13,8 @@ import {
 
 const WAIT = { timeout: STEP_TIMEOUT_MS, interval: 200 };
 const NODES = ["node1", "node2", "node3"];
+/** Debian's agent has the resource that gets the wrong disk. */
+const PROVIDERS = { a: "heartbeat", b: "quorate" };
 
 let cluster: TestCluster;
 let disks: Disks;
@@ -81,6 +83,24 @@ describe.runIf(KIND === "namespaces")("two disks", { timeout: 3 * STEP_TIMEOUT_M
     for (const type of ["resource.failed", "transition.failed", "fencing.started"])
       expect(cluster.events.find({ type })).toEqual([]);
   });
+
+  test.each(Object.entries(PROVIDERS))(
+    "%s does not start while a program holds its disk on another node",
+    async (id) => {
+      const [device, home] = id === "a" ? [lunA, "node1"] : [lunB, "node2"];
+      await quorate(`resource disable ${id}`);
+      await expect.poll(mounts, WAIT).toHaveLength(1);
+      const program = `sysopen(F, "${device}", O_EXCL) or die; $pid = fork or sleep; print $pid`;
+      await cluster.machine("node3").run(`perl -MFcntl -e '${program}' >/run/holder 2>&1`);
+      await cluster.cli("node3", "resource", "enable", id);
+      await expect.poll(health, WAIT).toContain(`${device} is in use by perl`);
+
+      await cluster.machine("node3").run("kill $(cat /run/holder)");
+      await quorate(`resource cleanup ${id}`);
+      await expect.poll(mounts, WAIT).toContain(`${home} ${id} ${device}`);
+      expect(cluster.events.find({ type: "fencing.started" })).toEqual([]);
+    },
+  );
 });
 
 async function quorate(line: string): Promise<void> {
@@ -92,7 +112,7 @@ async function configure(a: string, b: string, nodeOfA = "node1"): Promise<void>
   const devices = { a, b };
   const homes = { a: nodeOfA, b: "node2" };
   const lines = (["a", "b"] as const).flatMap((id) => [
-    `primitive ${id} ocf:quorate:Filesystem params device=${devices[id]} directory=/run/${id} fstype=ext4 op monitor interval=10s`,
+    `primitive ${id} ocf:${PROVIDERS[id]}:Filesystem params device=${devices[id]} directory=/run/${id} fstype=ext4 op monitor interval=10s`,
     `location ${id}-home ${id} 1000: ${homes[id]}`,
   ]);
   const file = join(cluster.layout.dir, "disks.crm");

@@ -44,6 +44,8 @@ sub configured_disk {
 sub wait_for_release {
     my ($mount, $until_ms) = @_;
     return if becomes_false($until_ms, sub { is_held($mount) });
+    refuse_disk_programs($ARGV[0] eq 'stop' ? $OCF_STOP_BLOCKED : held_code(), 0, $mount);
+    return if !is_held($mount); # such a program has just ended
     report_holder($mount, find_holder($mount) // 'the kernel');
 }
 
@@ -105,13 +107,16 @@ sub is_held {
     # Device-mapper, md and DRBD claim a disk exclusively, which they cannot while it is mounted.
     return 0 if names_in(block_device($mount) . '/holders');
     return has_active_file_system($mount) if !-e $mount->{source};
-    my ($code) = in_time("device $mount->{source}", sub {
-        require Fcntl;
-        # On a block device, O_EXCL fails with EBUSY if the device is mounted.
-        return 0 if sysopen(my $file, $mount->{source}, Fcntl::O_RDONLY() | Fcntl::O_EXCL());
-        return $! == $EBUSY;
-    });
+    my ($code) = in_time("device $mount->{source}", sub { is_claimed($mount) });
     return $code;
+}
+
+# True if a mount, a driver or a program has the disk exclusively. Can block on the disk.
+sub is_claimed {
+    my ($disk) = @_;
+    require Fcntl;
+    return 0 if sysopen(my $file, $disk->{source}, Fcntl::O_RDONLY() | Fcntl::O_EXCL());
+    return $! == $EBUSY ? 1 : 0;
 }
 
 # True if this namespace has a mount of the disk, such as another resource's subvolume.
@@ -159,15 +164,13 @@ sub find_holder {
     return undef;
 }
 
-# Returns the name of a process that has the disk mounted, or a file on it open. A process with
-# both a network and a host name of its own is skipped: it may be another node on this kernel.
+# Returns the name of a process that has the disk mounted, or a file on it open.
 sub find_local_holder {
     my ($disk) = @_;
     my %seen;
     for my $pid (process_ids()) {
         my $namespace = readlink("/proc/$pid/ns/mnt") // next;
-        next if !grep { (readlink("/proc/$pid/ns/$_") // '') eq readlink("/proc/self/ns/$_") }
-            qw(net uts);
+        next if is_other_node($pid);
         return process_name($pid)
             if !$seen{$namespace}++ && grep { is_mount_of($_, $disk) } read_mounts($pid);
         for my $link (qw(cwd exe), map { "fd/$_" } names_in("/proc/$pid/fd")) {
@@ -176,6 +179,13 @@ sub find_local_holder {
         }
     }
     return undef;
+}
+
+# A process with both a network and a host name of its own may be another node on this kernel.
+sub is_other_node {
+    my ($pid) = @_;
+    return !grep { (readlink("/proc/$pid/ns/$_") // '') eq readlink("/proc/self/ns/$_") }
+        qw(net uts);
 }
 
 sub names_in {

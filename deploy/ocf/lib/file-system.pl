@@ -7,14 +7,14 @@
 use strict;
 
 our ($OCF_SUCCESS, $OCF_ERR_GENERIC, $OCF_ERR_INSTALLED, $OCF_ERR_CONFIGURED, $OCF_NOT_RUNNING);
-our $OCF_STOP_BLOCKED;
+our ($OCF_STOP_BLOCKED, $STALL_MS);
 
 BEGIN {
     my $folder = __FILE__ =~ s{[^/]*\z}{}r;
     require "$folder$_.pl"
         for qw(agent mounts mount-record mount-owner mount-covers mount-users),
-        qw(attributes disk-holders disk-identity disk-number disk-paths disk-watch),
-        qw(foreign-directories other-agents);
+        qw(attributes disk-holders disk-identity disk-number disk-paths disk-programs),
+        qw(disk-watch foreign-directories other-agents);
 }
 
 # File systems that several nodes may mount at once.
@@ -36,10 +36,8 @@ my %KERNEL_NAME = (aznfs => 'nfs', efs => 'nfs4', glusterfs => 'fuse', rozofs =>
 my $BLOCK_BYTES = 4_096;
 my $FAST_STOP_MS = 6_000;
 my $FIND_USERS_MS = 2_000;
-my $LOW_SHARE = 0.05;
 my $NOTICE_MS = 5_000;
 my $PATHS_MS = 5_000;
-my $SPACE_MS = 2_000;
 my ($PAUSE_MS_FIRST, $PAUSE_MS_MAX, $LAST_MS) = (5, 250, 200);
 # Linux: errno(3), fsck(8).
 my ($EACCES, $FSCK_FAILED) = (13, 4);
@@ -157,9 +155,10 @@ sub parameters {
         {
             name => 'san_check',
             type => 'boolean',
-            default => 'no',
             short => 'whether a monitor fails when the disk cannot be reached',
-            long => 'yes: each monitor also checks that the disk can be reached. With dm-multipath it '
+            long => 'Unset: each monitor reads a block, and fails after an I/O error, but not when '
+                . 'the disk hangs. no: it reads nothing. '
+                . 'yes: each monitor checks that the disk can be reached. With dm-multipath it '
                 . 'fails when no path works, even if requests would be queued until one returns. '
                 . 'From other disks, and where the state of the paths is not known, it reads a block '
                 . 'directly (O_DIRECT). No answer within the time of the monitor is a failure. '
@@ -213,8 +212,9 @@ sub start {
 # Fails a start if something else on this node uses the disk.
 sub refuse_used_disk {
     my ($directory) = @_;
-    refuse_foreign_directories($OCF_ERR_GENERIC, $directory, uptime_ms() + left_ms(),
-        recorded_disk(), configured_disk());
+    my ($until_ms, @disks) = (uptime_ms() + left_ms(), recorded_disk(), configured_disk());
+    refuse_foreign_directories($OCF_ERR_GENERIC, $directory, $until_ms, @disks);
+    refuse_disk_programs($OCF_ERR_GENERIC, $until_ms, @disks);
     # Without a record, the stop after a failed start has no reason to touch the disk.
     forget_mount() if !grep { is_held($_) || mounted_at($_->{directory}) } recorded_disk();
 }
@@ -283,6 +283,7 @@ sub stop {
     restore_covers($directory);
     refuse_foreign_directories($OCF_STOP_BLOCKED, $directory, $until_ms,
         $disk // (), recorded_disk(), @configured);
+    refuse_disk_programs($OCF_STOP_BLOCKED, $until_ms, @configured);
     record_stopped();
     return $OCF_SUCCESS;
 }
@@ -304,31 +305,8 @@ sub monitor {
     my ($mount) = reverse mounted_at(mount_point());
     return $OCF_NOT_RUNNING if !defined $mount;
     $_->($mount) for wanted_checks();
-    note_low_space($mount);
+    watch_disk($mount) if holds_disk($mount) && !is_look();
     return $OCF_SUCCESS;
-}
-
-# Leaves a note for `quorate health` while a disk is nearly full. That is no failure, since the disk
-# would be as full on any other node.
-sub note_low_space {
-    my ($mount) = @_;
-    return if !holds_disk($mount) || $mount->{options} =~ /^ro\b/;
-    my @words = ('stat', '-f', '-c', '%a %b %d %c', '--', $mount->{directory});
-    my (undef, $text) = run_program(least(left_ms(), $SPACE_MS), @words);
-    my ($free_blocks, $blocks, $free_inodes, $inodes) = $text =~ /^(\d+) (\d+) (\d+) (\d+)$/
-        or return;
-    my $fault = $free_inodes < $LOW_SHARE * $inodes ? 'inodes' : undef;
-    $fault = 'space' if $free_blocks < $LOW_SHARE * $blocks;
-    my ($path, $file) = note_file();
-    return unlink $path if !defined $fault;
-    my $line = "$fault $mount->{directory}\n";
-    return if (read_file($path) // '') eq $line;
-    mkdir $path =~ s{/[^/]*\z}{}r;
-    open($file, '>', $path) && syswrite($file, $line) or log_line("$path: $!");
-}
-
-sub note_file {
-    return state_directory() . '/storage-notes/' . resource_name();
 }
 
 # Returns the extra monitor checks. Each exits with an error if the file system has failed.
@@ -395,6 +373,7 @@ sub confirm_stopped {
     }
     refuse_foreign_directories(held_code(), $directory, $until_ms, recorded_disk(), $disk // ());
     wait_for_unrecorded($disk, $until_ms) if defined $disk;
+    refuse_disk_programs(held_code(), $until_ms, $disk // ());
     record_stopped($disk && $disk->{source});
 }
 
@@ -517,13 +496,21 @@ sub wait_for_unfinished {
 sub examine {
     my ($mount) = @_;
     my $directory = $mount->{directory};
-    finish($OCF_ERR_GENERIC, "errors made the file system on $directory read-only")
-        if is_broken($mount);
-    my ($errno) = in_time("the file system on $directory", sub { stat($directory) ? 0 : $! + 0 });
+    fail_as_read_only($mount) if is_broken($mount);
+    my $look = sub { stat($directory) ? 0 : $! + 0 };
+    my ($errno) = tolerates_stall($mount)
+        ? ask_disk($STALL_MS, $look)
+        : in_time("the file system on $directory", $look);
+    return $OCF_SUCCESS if !defined $errno;
     # EACCES is fine: some file systems deny access to root, but they did respond.
     return $OCF_SUCCESS if $errno == 0 || $errno == $EACCES;
     $! = $errno;
     finish($OCF_ERR_GENERIC, "the file system on $directory cannot be used: $!");
+}
+
+sub fail_as_read_only {
+    my ($mount) = @_;
+    finish($OCF_ERR_GENERIC, "errors made the file system on $mount->{directory} read-only");
 }
 
 sub is_broken {
@@ -782,7 +769,12 @@ sub read_disk {
 
 sub read_block {
     my ($disk) = @_;
-    my ($code, $text) = in_time("device $disk", read_command($disk));
+    require_block($disk, in_time("device $disk", read_command($disk)));
+}
+
+# Fails the action unless `read_command` has ended with a whole block.
+sub require_block {
+    my ($disk, $code, $text) = @_;
     finish($OCF_ERR_GENERIC, "device $disk cannot be read: $text") if $code != 0;
     # A disk that has lost its capacity returns end-of-file instead of an error.
     finish($OCF_ERR_GENERIC, "device $disk cannot be read: it ends after " . length($text) . ' bytes')

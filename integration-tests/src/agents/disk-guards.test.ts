@@ -1,4 +1,5 @@
 /** Tests the disk checks that hold for Quorate's agent and, through the guard, for Debian's. */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { installation } from "@quorate/fixtures/installation";
 import { DISK_REPORT_VARIABLE, exitReason } from "@quorate/ocf";
@@ -64,6 +65,12 @@ async function onNode(
   } finally {
     await sandbox.shell(`losetup -d "$(readlink disk)"`).finally(() => sandbox.remove());
   }
+}
+
+/** Returns a script that leaves a process with the disk open, and writes its id to /run/pid. */
+function opener(flag: string, prefix = ""): string {
+  const program = `sysopen(F, "disk", ${flag}) or die; $pid = fork or sleep; print $pid`;
+  return `${prefix} perl -MFcntl -e '${program}' >pid 2>&1`;
 }
 
 function numbers(minimum: number | null, number: number): Parameters {
@@ -163,6 +170,30 @@ describe.runIf(canCompareAgents).each(AGENT_PROVIDERS)("ocf:%s:Filesystem", (pro
     expect([await call("stop"), await call("monitor")]).toEqual(["0", "7"]);
   });
 
+  check("a program that holds the disk counts as a use of it", async ({ call, shell }) => {
+    // The agent's record of its mount must not turn the stop into one that gets the node fenced
+    await call("start");
+    await shell(`umount mnt; ${opener("O_EXCL")}`);
+    await expectInUse(call, "/run/disk is in use by perl (process ");
+    await shell("rm resource-agents/*.mount");
+    await expectInUse(call, "/run/disk is in use by perl (process ");
+    await shell("kill $(cat pid)");
+    expect([await call("stop"), await call("monitor")]).toEqual(["0", "7"]);
+  });
+
+  for (const [holder, script] of Object.entries({
+    "a reader": opener("O_RDONLY"),
+    "another node on this kernel": opener("O_EXCL", "unshare --net --uts"),
+    "a resource's fsck": opener("O_EXCL", "env OCF_RESKEY_device=a OCF_RESKEY_directory=b"),
+    "a stack on the disk": `${opener("O_EXCL")}
+      number=$(mountpoint -x "$(readlink disk)"); mkdir -p block/$number/holders/dm-0
+      echo $number >block/$number/dev; mount --bind block /sys/dev/block`,
+  }))
+    check(`${holder} is no such program`, async ({ call, shell }) => {
+      await shell(script);
+      expect([await call("monitor", LOOK), await call("stop")]).toEqual(["7", "0"]);
+    });
+
   check("file systems without a disk are left to the agent", async ({ call, shell }) => {
     const bind = { device: "/run/hand", fstype: "none", options: "bind" };
     for (const parameters of [{ device: "none", fstype: "tmpfs" }, bind]) {
@@ -180,14 +211,58 @@ describe.runIf(canCompareAgents).each(AGENT_PROVIDERS)("ocf:%s:Filesystem", (pro
   });
 });
 
+describe.runIf(canCompareAgents).concurrent("the default monitor", () => {
+  const RUNNING = "0; uuid=U; number: 0";
+  const NOTES = "cat resource-agents/storage-notes/fs 2>/dev/null || :";
+  const FAR_DISK = `touch far; perl ${import.meta.dirname}/far-disk.pl image far server
+    losetup -d "$(readlink disk)"; ln -sfn "$(losetup -f --show far)" disk`;
+
+  test("fails after a short read, unless san_check is off", () =>
+    onNode("quorate", async ({ call, shell }) => {
+      await call("start");
+      await call("monitor");
+      await shell("truncate -s 512 image; losetup -c $(readlink disk)");
+      expect(await call("monitor", RECURRING)).toMatch(/^1; .*it ends after 512 bytes/);
+      expect(await call("monitor", { ...RECURRING, san_check: "no" })).toBe(RUNNING);
+    }));
+
+  test("succeeds on a full and frozen file system", () =>
+    onNode("quorate", async ({ call, shell }) => {
+      await call("start");
+      await shell("cat /dev/zero >mnt/big || fsfreeze -f mnt");
+      const result = await call("monitor", RECURRING).finally(() => shell("fsfreeze -u mnt"));
+      expect([result, await shell(NOTES)]).toEqual([RUNNING, "space /run/mnt\n"]);
+    }));
+
+  // Skipped without FUSE
+  test.runIf(existsSync("/dev/fuse"))("notes a hang, and fails only after an I/O error", () =>
+    onNode("quorate", async ({ call, shell }) => {
+      await shell(FAR_DISK);
+      await call("start");
+      await call("monitor");
+      await shell("sync -f mnt; kill -STOP $(cat server)");
+      const brief = { ...RECURRING, CRM_meta_timeout: "2000" };
+      try {
+        for (let count = 0; count < 3; count++) expect(await call("monitor", brief)).toBe(RUNNING);
+        const readers = "cat /proc/[0-9]*/comm 2>/dev/null | grep -cx dd";
+        expect(await shell(`${NOTES}; ${readers}`)).toBe("stalled /run/mnt\n1\n");
+      } finally {
+        await shell("kill -CONT $(cat server)");
+      }
+      expect([await call("monitor", RECURRING), await shell(NOTES)]).toEqual([RUNNING, ""]);
+      await shell("kill -9 $(cat server)");
+      expect(await call("monitor", RECURRING)).toMatch(/^1; .*Input\/output error/);
+    }),
+  );
+});
+
 async function expectInUse(call: Node["call"], reason: string): Promise<void> {
-  // Each action but the look waits for the disk to become free, until its timeout
-  const brief = { CRM_meta_timeout: "2500" };
+  // Each action but the look first waits for the disk to become free
   const results = await Promise.all([
     call("monitor", LOOK),
-    call("monitor", brief),
-    call("start", brief),
-    call("stop", brief),
+    call("monitor"),
+    call("start"),
+    call("stop"),
   ]);
   expect(results).toEqual(
     [202, 1, 1, 201].map((code) => expect.stringContaining(`${code}; ${reason}`)),

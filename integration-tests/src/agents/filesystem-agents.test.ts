@@ -848,9 +848,9 @@ const HOLDERS: readonly AgentCase[] = [
     ],
   },
   {
-    name: "a disk that is only claimed is stopped",
+    name: "a disk that a program has claimed blocks, unless it is the node's own",
     parameters: DISK,
-    steps: [CLAIM, "monitor 7", "stop 0"],
+    steps: [CLAIM, "stop 201", { action: "stop", code: 0, parameters: { force_clones: "true" } }],
   },
   {
     name: "a disk that device-mapper has claimed since our mount is stopped",

@@ -4,7 +4,7 @@ import type { ResourceId } from "./ids.ts";
 export type AgentNote = StorageNote | GuestNote;
 
 interface StorageNote {
-  readonly kind: "space" | "inodes" | "lmdb" | "misplaced";
+  readonly kind: "stalled" | "space" | "inodes" | "lmdb" | "misplaced";
   readonly resource: ResourceId;
   /** The mount point or the storage directory that has the fault. */
   readonly path: string;

@@ -904,6 +904,13 @@ export const OF_NODE = {
     detail: "{node}: the data disk has not completed a write for {age}{effect}",
     isSeenByPeers: true,
   },
+  "storage/stalled": {
+    severity: "critical",
+    summary: "{resource}: the disk of {path} on {node} does not answer",
+    remedy:
+      "Check the storage and its paths. The cluster moves nothing, because the unmount would hang and get {node} fenced",
+    legacy: "none",
+  },
   "storage/space": {
     summary: "{resource}: {path} on {node} has less than 5 % of its space left",
     remedy: "Delete files or enlarge the disk: writes fail when it is full",

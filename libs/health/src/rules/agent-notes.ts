@@ -4,6 +4,7 @@ import type { Finding } from "../condition.ts";
 import { finding } from "../finding.ts";
 
 const CONDITIONS = {
+  stalled: "storage/stalled",
   space: "storage/space",
   inodes: "storage/inodes",
   lmdb: "pvfs2-lmdb",

@@ -28,6 +28,7 @@ export function readAgentNotes(run: string): readonly AgentNote[] {
 function noteOf(resource: ResourceId, kind: string, text: string): AgentNote | null {
   if (kind === "space" || kind === "inodes" || kind === "lmdb" || kind === "misplaced")
     return { kind, resource, path: text };
+  if (kind === "stalled") return { kind, resource, path: text };
   if (kind === "guest-paused" || kind === "guest-libvirt" || kind === "guest-definition")
     return { kind, resource, cause: text };
   return null;

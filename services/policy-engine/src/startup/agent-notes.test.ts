@@ -45,6 +45,14 @@ guest-libvirt libvirt has not answered \`virsh domstate\` within 5 s
   ]);
 });
 
+test("a disk that hangs is a condition of its own", () => {
+  const place = { node: "n1", resource: "data", path: "/srv" };
+  expect(findingsOf({ data: "space /srv\nstalled /srv\n" })).toEqual([
+    finding("storage/space", place),
+    finding("storage/stalled", place),
+  ]);
+});
+
 test("a line of an unknown kind is ignored", () => {
   expect(findingsOf({ vm: "error: no connection\nguest-paused user\n" })).toEqual([
     finding("guest/paused", { node: "n1", resource: "vm", cause: "user" }),
