@@ -10,15 +10,16 @@ import { usesDisk, uuidOf } from "@quorate/ocf";
 import { type Replica, lastDisk } from "@quorate/replica";
 import { type ActionId, type Graph, withPredecessors } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
+import { minimumFor } from "../../resource-state/disk-terms.ts";
 import { diskRuleOf, mountsOf } from "../../resource-state/held-mounts.ts";
 import type { DiskRequest, DiskRequests } from "./disk-requests.ts";
 import type { Grants } from "./grants.ts";
+import { type RecordContext, candidateFor } from "./recorded-disks.ts";
 import { placeKey } from "../../snapshot/facts.ts";
 import { type HeldPlan, holdBack } from "../../planning/graph/hold-back.ts";
 import { withoutOptionalWaits } from "../../planning/graph/optional-orders.ts";
 
-export interface DiskContext {
-  readonly replica: Replica;
+export interface DiskContext extends RecordContext {
   readonly configuration: XmlElement;
   readonly grants: Grants;
   readonly diskRequests: DiskRequests;
@@ -55,12 +56,21 @@ export function withDiskGrants(
   const held = new Set<ActionId>();
   const refusals: Refusal[] = [];
   const expectations = starts.map((start) => expectationOf(start, context));
-  for (const { action, disk, request } of byPrecedence(expectations, graph, replica)) {
+  for (const { action, disk: expected, request } of byPrecedence(expectations, graph, replica)) {
     const { id, resource, node, meta } = action;
+    const candidate = candidateFor(action, { expected, isRead: request !== undefined }, context);
+    if (candidate === "pending") {
+      held.add(id);
+      continue;
+    }
+    const { disk, requirement } = candidate;
     const refusal = disk === undefined ? null : rule.check({ resource, node, disk }, taken);
     const isGranted = disk !== undefined && refusal === null && request?.isUnstable !== true;
     // Without a disk, the start only reads which one it needs
-    actions[id] = { ...action, meta: { ...meta, [DISK_META]: isGranted ? disk : NO_DISK } };
+    const grant = isGranted
+      ? { [DISK_META]: disk, ...minimumFor(replica, action, disk) }
+      : { [DISK_META]: NO_DISK };
+    actions[id] = { ...action, meta: { ...meta, ...grant, ...requirement } };
     if (isGranted) taken.push({ resource, node, disk, basis: "planned" });
     if (isGranted || request === undefined) continue;
     if (refusal !== null) refusals.push(refusal);

@@ -1,0 +1,65 @@
+/**
+ * Keeps a resource on its file system: tells each start and probe which one its agent must find.
+ * Source: docs/internals/disks.md.
+ */
+import { type Operation, isProbe, isRecheck } from "@quorate/executor";
+import { readDiskUse, usesDisk, uuidOf } from "@quorate/ocf";
+import { type Replica, configuredId } from "@quorate/replica";
+import type { Graph } from "@quorate/transition";
+import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
+import { bindingRecord, minimumFor, requiring } from "../../resource-state/disk-terms.ts";
+import type { DiskSurveys } from "./disk-surveys.ts";
+
+export interface RecordContext {
+  readonly replica: Replica;
+  readonly diskSurveys: DiskSurveys;
+}
+
+export interface Candidate {
+  /** The disk that the start gets, unless another resource has it. */
+  readonly disk: string | undefined;
+  /** Makes the start fail on any other file system. Otherwise the agent asks for that one. */
+  readonly requirement?: Operation["meta"];
+}
+
+/**
+ * Returns the disk for a start, or `pending` while the nodes are asked about a replacement. `isRead`
+ * is true if the start's agent has just found the expected disk.
+ */
+export function candidateFor(
+  start: OperationAction,
+  { expected, isRead }: { readonly expected: string | undefined; readonly isRead: boolean },
+  { replica, diskSurveys }: RecordContext,
+): Candidate | "pending" {
+  const record = bindingRecord(replica, start);
+  if (record === undefined) return { disk: expected };
+  const requirement = requiring(record.disk);
+  const isSame = expected !== undefined && uuidOf(expected) === uuidOf(record.disk);
+  const disk = isSame ? expected : record.disk;
+  if (record.wasDisabled !== true) return { disk, requirement };
+  if (isSame || !isRead) return { disk };
+  const [before, now] = [readDiskUse(record.disk), readDiskUse(expected!)];
+  if (now.wwid !== undefined && now.wwid === before.wwid) return { disk: expected };
+  const verdict = diskSurveys.verdictOn(start, { recorded: before.uuid, found: now.uuid });
+  if (verdict === "pending") return verdict;
+  return verdict === "confirmed" ? { disk: expected } : { disk, requirement };
+}
+
+/**
+ * Makes a probe fail on another disk than the recorded one, so that no user starts there. After the
+ * resource's own maintenance its users may have written to that disk, so the cluster adopts it.
+ */
+export function withProbeTerms(graph: Graph, replica: Replica): Graph {
+  const { diskRecords, rechecks } = replica.notes;
+  if (diskRecords.size === 0) return graph;
+  const actions = graph.actions.map((action) => {
+    if (!isOperation(action) || !isProbe(action) || !usesDisk(action.agent)) return action;
+    const record = bindingRecord(replica, action);
+    const wasUnwatched =
+      isRecheck(action) && rechecks.primitives.has(configuredId(action.resource));
+    if (record === undefined || (wasUnwatched && record.wasDisabled !== true)) return action;
+    const terms = { ...requiring(record.disk), ...minimumFor(replica, action, record.disk) };
+    return { ...action, meta: { ...action.meta, ...terms } };
+  });
+  return { ...graph, actions };
+}
