@@ -3,16 +3,17 @@
 # These calls can block on the disk, so run them in a child process.
 use strict;
 
-# The numbers of setxattr, getxattr, fsync and syncfs. Source: the system call tables of Linux.
-my @CALLS = (
-    [qr/^x86_64-(?!.*x32)/, 188, 191, 74, 306],
-    [qr/^(?:aarch64|riscv64|loongarch64)-/, 5, 8, 82, 267],
-    [qr/^(?:powerpc|ppc)/, 209, 212, 118, 348],
-    [qr/^s390/, 224, 227, 118, 338],
-    [qr/^i\d86-/, 226, 229, 118, 344],
-    [qr/^arm/, 226, 229, 118, 373],
+# The numbers of setxattr, getxattr, fsync and syncfs, by the machine and class of elf(5).
+# Source: the system call tables of Linux.
+my %CALLS = (
+    '3 1' => [226, 229, 118, 344], # i386
+    '21 2' => [209, 212, 118, 348], # ppc64
+    '22 2' => [224, 227, 118, 338], # s390x
+    '40 1' => [226, 229, 118, 373], # arm
+    '62 2' => [188, 191, 74, 306], # x86-64
+    map { ("$_ 2" => [5, 8, 82, 267]) } 183, 243, 258, # arm64, riscv64, loong64
 );
-my %COLUMN = (setxattr => 1, getxattr => 2, fsync => 3, syncfs => 4);
+my %COLUMN = (setxattr => 0, getxattr => 1, fsync => 2, syncfs => 3);
 my $VALUE_BYTES_MAX = 64;
 # Linux: errno(3).
 my ($ERANGE, $ENOSYS, $ENODATA, $EOPNOTSUPP) = (34, 38, 61, 95);
@@ -41,12 +42,18 @@ sub write_attribute {
 # Passes strings as pointers, which the kernel may write to. Returns -1 and sets $! on failure.
 sub system_call {
     my $name = shift;
-    require Config;
-    my $architecture = do { package Config; our %Config; $Config{archname} };
-    my ($numbers) = grep { $architecture =~ $_->[0] } @CALLS;
+    my $numbers = $CALLS{ architecture() };
     return syscall($numbers->[$COLUMN{$name}], @_) if defined $numbers;
     $! = $ENOSYS;
     return -1;
+}
+
+# Perl's module Config knows it too, but takes longer to load than the calls take.
+sub architecture {
+    open(my $perl, '<', '/proc/self/exe') or return '';
+    sysread($perl, my $header, 20) or return '';
+    my ($class, $machine) = unpack('x4 C x13 S', $header);
+    return "$machine $class";
 }
 
 1;

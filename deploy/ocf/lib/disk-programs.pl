@@ -53,11 +53,14 @@ sub exclusive_users {
 sub has_device_open {
     my ($pid, $is_wanted) = @_;
     opendir(my $files, "/proc/$pid/fd") or return 0;
+    my $device = parameter('device');
     for (1 .. $DESCRIPTORS_MAX) {
-        my $link = "/proc/$pid/fd/" . (readdir($files) // last);
+        my $number = readdir($files) // last;
+        next if $number lt '0'; # . and ..
+        my $link = "/proc/$pid/fd/$number";
         # `stat` could hang on any other file.
         my $path = readlink($link) // next;
-        next if $path !~ m{^/dev/(?!null\z|pts/|shm/)} && $path ne parameter('device');
+        next if $path !~ m{^/dev/(?!null\z|pts/|shm/)} && $path ne $device;
         return 1 if -b $link && $is_wanted->{major_minor((stat _)[6])};
     }
     return 0;

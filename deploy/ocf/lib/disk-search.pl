@@ -108,7 +108,8 @@ sub uuid_on {
     my ($code, $text) = $run->(read_command($path));
     return 'none' if is_empty($disk) || ($code && $text =~ /No medium found/);
     return undef if ($code // 1) != 0 || $text eq '';
-    $run->('dd', "if=$path", qw(iflag=nocache count=0 status=none));
+    $run->('dd', "if=$path", qw(iflag=nocache count=0 status=none))
+        if !is_visible({ device => $disk->{number} // '', source => $path });
     my ($uuid) = read_signature($path, 'any', $run) or return undef;
     return $uuid eq '' ? 'none' : uuid_word($uuid);
 }
