@@ -19,6 +19,8 @@ my %IS_IMMUTABLE = map { $_ => 1 } qw(cramfs erofs iso9660 romfs squashfs);
 my %HAS_PASSIVE_READER = map { $_ => 1 } qw(exfat ext2 udf vfat);
 
 my $is_reported;
+# The UUID of a file system that needs no holder, and so has an empty report.
+my $unreported_uuid = '';
 
 # Exits without a change unless the file system on the device is the required one, and the start was
 # granted it. Returns its report, or ''. $is_prepared is true if the device's cached blocks have
@@ -35,7 +37,7 @@ sub require_grant {
     }
     my $granted = manager_says('quorate_disk');
     finish($OCF_ERR_GENERIC, "blkid cannot identify a file system on $device")
-        if !defined $report && ($granted ne '' || required_fields());
+        if !defined $report && ($granted ne '' || required_uuid() ne '');
     require_same_disk($OCF_ERR_INSTALLED, $device, $report);
     return '' if !length $report;
     my $is_granted = $granted eq '' || $granted eq $report;
@@ -45,22 +47,19 @@ sub require_grant {
     finish($OCF_OTHER_DISK, "the cluster has yet to allow the file system on $device");
 }
 
-# Exits with $code if the report lacks a field that the cluster requires. undef is no report.
+# Exits with $code if the file system lacks the UUID that the cluster requires. undef is no report.
 sub require_same_disk {
     my ($code, $device, $report) = @_;
-    return if !defined $report;
-    my %has = map { $_ => 1 } split / /, $report;
-    my ($missing) = grep { !$has{$_} } required_fields() or return;
-    my ($name, $wanted) = split /=/, $missing, 2;
-    my ($found) = $report =~ /(?:^| )\Q$name\E=(\S+)/;
-    my $what = $name eq 'uuid' ? 'has another file system' : 'is another disk';
-    finish($code, "$device $what (" . (defined $found ? "\U$name\E $found" : "no \U$name\E")
-        . ') than ' . base_name() . " has last had (\U$name\E $wanted). " . disk_remedy());
+    my $wanted = required_uuid();
+    return if !defined $report || $wanted eq '';
+    my $found = $report =~ /^uuid=(\S+)/ ? $1 : $unreported_uuid;
+    return if $found eq $wanted;
+    finish($code, "$device has another file system (" . ($found eq '' ? 'no UUID' : "UUID $found")
+        . ') than ' . base_name() . " has last had (UUID $wanted). " . disk_remedy());
 }
 
-sub required_fields {
-    my @fields = split ' ', manager_says('quorate_disk_required');
-    return @fields;
+sub required_uuid {
+    return manager_says('quorate_disk_required') =~ s/^uuid=//r;
 }
 
 sub disk_remedy {
@@ -86,7 +85,7 @@ sub report_mount {
     if (!defined $report || !is_recurring()) {
         my $run = sub {
             my @words = @_;
-            return ask_disk($LOOKUP_MS, sub { become(@words) });
+            return ask_disk($ARGV[0] eq 'start' ? left_ms() : $LOOKUP_MS, sub { become(@words) });
         };
         my $is_read_only = wants_read_only() && is_read_only($mount);
         my $found = describe_disk($mount->{source}, $mount->{fstype}, $run, $is_read_only);
@@ -109,7 +108,7 @@ sub verify_for_adoption {
     my ($mount) = @_;
     my $report = report_mount($mount);
     finish($OCF_ERR_GENERIC, "blkid cannot identify a file system on $mount->{source}")
-        if !defined $report && (required_fields() || minimum_number());
+        if !defined $report && (required_uuid() ne '' || minimum_number());
     require_same_disk($OCF_ERR_GENERIC, $mount->{source}, $report);
     renew_number($mount, $report // '', 0);
 }
@@ -145,6 +144,7 @@ sub print_report {
 sub describe_disk {
     my ($device, $fstype, $run, $is_read_only) = @_;
     my ($uuid, $type) = read_signature($device, $fstype, $run) or return undef;
+    $unreported_uuid = uuid_word($uuid);
     return '' if $uuid eq '' || $IS_IMMUTABLE{$type};
     # fsck.btrfs does nothing.
     my $is_checked = needs_fsck() && !has_option('loop')

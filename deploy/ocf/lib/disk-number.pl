@@ -36,8 +36,7 @@ sub renew_number {
 # repeats the last reading, as it does with the report.
 sub report_number {
     my ($mount) = @_;
-    my $key = number_key($mount);
-    my ($number) = is_recurring() ? (read_file(number_file()) // '') =~ /^\Q$key\E(\d+)\z/ : ();
+    my $number = is_recurring() ? kept_number($mount) : undef;
     ($number) = read_number($mount, sub { ask_disk($LOOKUP_MS, @_) }) if !defined $number;
     return if !defined $number;
     keep_number($mount, $number);
@@ -74,9 +73,26 @@ sub read_number {
     return $code == 0 ? as_number($text) : (undef, $text);
 }
 
+# `rsync -X` into the root directory removes the attribute, so this puts it back. That needs proof
+# that the file system has stayed mounted since its number was read.
 sub read_number_attribute {
     my ($mount) = @_;
-    return read_attribute($mount->{directory}, $ATTRIBUTE);
+    my $value = read_attribute($mount->{directory}, $ATTRIBUTE) // return undef;
+    my $kept = kept_number($mount) // return $value;
+    return $value if as_number($value) >= $kept || !defined superblock_of($mount);
+    return write_attribute($mount, $ATTRIBUTE, $kept) ? $kept : $value;
+}
+
+# Call before an unmount.
+sub restore_number {
+    my ($mount) = @_;
+    read_number($mount, sub { ask_disk($LOOKUP_MS, @_) }) if kept_number($mount);
+}
+
+sub kept_number {
+    my ($mount) = @_;
+    my $key = number_key($mount);
+    return (read_file(number_file()) // '') =~ /^\Q$key\E(\d+)\z/ ? $1 : undef;
 }
 
 # A failure is only logged: the cluster then keeps the number that it has.

@@ -31,12 +31,13 @@ sub refuse_disk_programs {
 sub exclusive_users {
     my ($disk) = @_;
     my $folder = block_device($disk);
-    my $is_kernels = sub {
-        return is_visible($disk) || has_active_file_system($disk) || names_in("$folder/holders");
-    };
-    return if $is_kernels->();
     # A claim of the whole disk covers its partitions.
     my @whole = -e "$folder/partition" ? "$folder/.." : ();
+    my $is_kernels = sub {
+        return is_visible($disk) || has_active_file_system($disk)
+            || grep { names_in("$_/holders") } $folder, @whole;
+    };
+    return if $is_kernels->();
     my %is_ours = map { device_number($_) => 1 } $folder, @whole;
     my @pids = grep { has_device_open($_, \%is_ours) } process_ids() or return;
     @pids = grep { !is_other_node($_) } @pids if is_in_container();

@@ -288,12 +288,14 @@ sub stop {
     return $OCF_SUCCESS;
 }
 
-# Returns the mount that has our disk, or undef. Records it, because later actions must still know
-# the disk if a stop fails after the unmount.
+# Prepares a stop, and returns the mount that has our disk, or undef. Records it, because later
+# actions must still know the disk if the stop fails after the unmount.
 sub remember_disk {
     my (@mounts) = @_;
     my ($disk) = grep { holds_disk($_) && !is_other_subvolume($_) } @mounts;
-    record_mount($disk) if defined $disk && !recorded_mount();
+    return undef if !defined $disk;
+    record_mount($disk) if !recorded_mount();
+    restore_number($disk);
     return $disk;
 }
 
@@ -325,15 +327,20 @@ sub status {
         record_if_ours($mount);
         my $report = report_mount($mount);
         refuse_other_subvolume($mount);
-        my ($cover) = grep { $_->{parent} == $mount->{id} } mounted_at($directory);
-        finish(held_code(), "$cover->{source} is mounted over $mount->{source} on $directory")
-            if defined $cover;
+        refuse_cover($mount);
         verify_for_monitor($mount, $report);
         return examine($mount);
     }
     wait_for_unfinished(0);
     confirm_stopped($directory);
     return $OCF_NOT_RUNNING;
+}
+
+sub refuse_cover {
+    my ($mount) = @_;
+    my $directory = $mount->{directory};
+    my ($cover) = grep { $_->{parent} == $mount->{id} } mounted_at($directory) or return;
+    finish(held_code(), "$cover->{source} is mounted over $mount->{source} on $directory");
 }
 
 # The mount may have been made by hand, or by an older version.

@@ -33,7 +33,16 @@ sub foreign_mounts {
     my @rest = grep { $_->{directory} ne $directory && !is_recorded($_) && !allows_other_nodes($_) }
         @mounts;
     @rest = without_mounts([recorded_by_others(@mounts)], @rest) or return;
+    @rest = grep { !is_unrelated($_) } @rest or return;
     return without_mounts([configured_for_other_agents(@rest)], @rest);
+}
+
+# True if the cluster would refuse this file system anyway: `device` names another disk on this node.
+sub is_unrelated {
+    my ($mount) = @_;
+    my $own = manager_says('quorate_disk_own');
+    my $uuid = $own eq '' ? undef : tag_of($mount->{source}, 'UUID');
+    return length $uuid && uuid_word($uuid) ne $own;
 }
 
 # Returns the given mounts without those in @$known and their bind mounts.

@@ -99,11 +99,14 @@ describe.runIf(canCompareAgents).each(AGENT_PROVIDERS)("ocf:%s:Filesystem", (pro
     expect(await start("uuid=b")).toBe(
       `5; /run/disk has another file system (UUID U) than fs has last had (UUID b). ${REMEDY}`,
     );
-    expect(await start(`uuid=${uuid} wwid=6`)).toMatch(/^5; \S+ is another disk \(no WWID\)/);
     expect(await start(`uuid=${uuid}`)).toMatch(/^203; uuid=U; /);
     expect(await shell("sync; md5sum <image")).toBe(before);
     await shell("mkfs.ext4 -q -F -U clear disk");
     expect(await start("uuid=b")).toMatch(/^5; \S+ has another file system \(no UUID\)/);
+    await shell(`mkfs.ext2 -q -F -U ${uuid} disk`);
+    const passive = { fstype: "ext2", options: "ro", run_fsck: "no" };
+    const required = { ...passive, CRM_meta_quorate_disk_required: `uuid=${uuid}` };
+    expect(await call("start", required)).toMatch(/^0/);
   });
 
   check("another disk that is mounted fails only a probe and a start", async ({ call, shell }) => {
@@ -194,6 +197,42 @@ describe.runIf(canCompareAgents).each(AGENT_PROVIDERS)("ocf:%s:Filesystem", (pro
       expect([await call("monitor", LOOK), await call("stop")]).toEqual(["7", "0"]);
     });
 
+  check("a number that a copy of files has removed is put back", async ({ call, shell }) => {
+    const remove = `python3 -c 'import os; os.removexattr("mnt", "trusted.quorate.start")'`;
+    expect(await call("start", numbers(null, 5))).toBe("0; uuid=U; number: 5");
+    await shell(remove);
+    expect(await call("monitor", numbers(5, 0))).toBe("0; uuid=U; number: 5");
+    await shell(remove);
+    await call("stop");
+    expect(await call("start", numbers(5, 6))).toBe("0; uuid=U; number: 6");
+  });
+
+  check("a mounted disk that only has the name is of no concern", async ({ call, shell, uuid }) => {
+    await shell("mount disk hand");
+    const other = { CRM_meta_quorate_disk_own: "b", CRM_meta_quorate_disk_required: "uuid=b" };
+    expect([await call("monitor", other), await call("stop", other)]).toEqual(["7", "0"]);
+    expect(await call("start", other)).toMatch(/^5; .* has another file system/);
+    expect(await call("monitor", { ...LOOK, CRM_meta_quorate_disk_own: uuid })).toMatch(/^202/);
+  });
+
+  check("another disk on the directory is neither reported nor unmounted", async (node) => {
+    const { call, shell } = node;
+    const mountOther = "mount -o loop other mnt";
+    await shell(`truncate -s 8M other; mkfs.ext4 -q other; ${mountOther}`);
+    expect([await call("monitor"), await call("stop")]).toEqual(["7", "0"]);
+    await shell("umount mnt");
+    await call("start");
+    await shell(mountOther);
+    expect(await call("monitor", RECURRING)).toMatch(/^1; uuid=U; .* is mounted over /);
+  });
+
+  check("a monitor fails after a short read", async ({ call, shell }) => {
+    await call("start");
+    await call("monitor");
+    await shell("truncate -s 512 image; losetup -c $(readlink disk)");
+    expect(await call("monitor", RECURRING)).toMatch(/^1; .*it ends after 512 bytes/);
+  });
+
   check("file systems without a disk are left to the agent", async ({ call, shell }) => {
     const bind = { device: "/run/hand", fstype: "none", options: "bind" };
     for (const parameters of [{ device: "none", fstype: "tmpfs" }, bind]) {
@@ -217,12 +256,11 @@ describe.runIf(canCompareAgents).concurrent("the default monitor", () => {
   const FAR_DISK = `touch far; perl ${import.meta.dirname}/far-disk.pl image far server
     losetup -d "$(readlink disk)"; ln -sfn "$(losetup -f --show far)" disk`;
 
-  test("fails after a short read, unless san_check is off", () =>
+  test("reads nothing if san_check is off", () =>
     onNode("quorate", async ({ call, shell }) => {
       await call("start");
       await call("monitor");
       await shell("truncate -s 512 image; losetup -c $(readlink disk)");
-      expect(await call("monitor", RECURRING)).toMatch(/^1; .*it ends after 512 bytes/);
       expect(await call("monitor", { ...RECURRING, san_check: "no" })).toBe(RUNNING);
     }));
 

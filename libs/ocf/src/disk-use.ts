@@ -25,7 +25,7 @@ export interface DiskUse {
 export const DISK_REPORT_VARIABLE = "QUORATE_REPORT_DISK";
 
 const REPORT_LINE = /^quorate-disk: (uuid=[!-~]{1,128}(?: [a-z-]{1,16}=[!-~]{1,256}){0,8})$/m;
-const NUMBER_LINE = /^quorate-disk-number: (\d{1,15})$/m;
+const NUMBER_LINE = /^quorate-disk-number: (\d{1,16})$/m;
 const AGENT_TYPES: ReadonlySet<string> = new Set(["Filesystem", "Filesystem-qla-monitor"]);
 
 /** True if the agent, or the executor's guard around it, may report disks. */

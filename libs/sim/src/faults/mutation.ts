@@ -21,7 +21,7 @@ interface Fault {
   /** True if the bug needs SBD in a profile other than `sbd`. */
   readonly sbd?: true;
   /** Set if the bug shows only with sites as the workload, or only with one kind of site. */
-  readonly sites?: true | "pairs" | "lying";
+  readonly sites?: true | "pairs" | "disks" | "lying";
   /** Injects the bug, unless method-mutations.ts or the simulated world does. */
   readonly patch?: () => Undo;
 }

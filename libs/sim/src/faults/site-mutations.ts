@@ -1,5 +1,5 @@
 /** The deliberate bugs that only the commands of a site expose. */
-import { DISK_MINIMUM_META, DISK_REQUIRED_META } from "@quorate/executor";
+import { DISK_META, DISK_MINIMUM_META, DISK_REQUIRED_META } from "@quorate/executor";
 import { DiskRule, Interlock } from "@quorate/interlock";
 import { DiskSurveys, GRAPH_PASSES, Grants, PlanSeries } from "@quorate/policy-engine";
 import type { Command, Replica } from "@quorate/replica";
@@ -26,12 +26,13 @@ export type SiteMutation =
 interface SiteFault {
   readonly fault: string;
   readonly profile: null;
-  readonly sites: true | "pairs" | "lying";
+  readonly sites: true | "pairs" | "disks" | "lying";
   readonly patch?: () => Undo;
 }
 
 const OF_SITES = { profile: null, sites: true } as const;
 const OF_PAIRS = { profile: null, sites: "pairs" } as const;
+const OF_DISKS = { profile: null, sites: "disks" } as const;
 const OF_LIES = { profile: null, sites: "lying" } as const;
 const ERASING = ["unprobed-is-stopped", "stops-before-probes", "cleanup-erases-state"] as const;
 
@@ -87,22 +88,22 @@ export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
     patch: () => replace(DiskRule, "check", () => () => null),
   },
   "uuid-unchecked": {
-    ...OF_SITES,
+    ...OF_DISKS,
     fault: "a start may mount another file system than the recorded one",
-    patch: () => withoutDiskTerm(DISK_REQUIRED_META),
+    patch: () => withoutDiskTerm(DISK_REQUIRED_META, DISK_META),
   },
   "older-copy-unchecked": {
-    ...OF_SITES,
+    ...OF_DISKS,
     fault: "a start may mount an older copy of its file system",
     patch: () => withoutDiskTerm(DISK_MINIMUM_META),
   },
   "replacement-unsurveyed": {
-    ...OF_SITES,
+    ...OF_DISKS,
     fault: "after a disable, any new file system is accepted",
     patch: () => replace(DiskSurveys, "verdictOn", () => () => "confirmed"),
   },
-  "holder-unnoticed": { ...OF_SITES, fault: "the agent ignores a program that holds its disk" },
-  "stall-fails-monitor": { ...OF_SITES, fault: "the agent's monitor fails if its disk hangs" },
+  "holder-unnoticed": { ...OF_DISKS, fault: "the agent ignores a program that holds its disk" },
+  "stall-fails-monitor": { ...OF_DISKS, fault: "the agent's monitor fails if its disk hangs" },
 };
 
 /** Call before a replica applies a command. Returns the command to apply. */
@@ -135,10 +136,12 @@ function withoutWaitForProbes(tasks: readonly string[]): Undo {
   );
 }
 
-function withoutDiskTerm(name: string): Undo {
+/** Removes all these meta attributes from the actions that have the first. */
+function withoutDiskTerm(...names: readonly string[]): Undo {
   return withChangedActions("grant disks", (action) => {
-    const { [name]: _term, ...meta } = action.meta;
-    return { ...action, meta };
+    if (!(names[0]! in action.meta)) return action;
+    const kept = Object.entries(action.meta).filter(([name]) => !names.includes(name));
+    return { ...action, meta: Object.fromEntries(kept) };
   });
 }
 

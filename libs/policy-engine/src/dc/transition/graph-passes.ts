@@ -20,7 +20,7 @@ import type { HeldPlan } from "../../planning/graph/hold-back.ts";
 import type { HolderProbes } from "./holder-probes.ts";
 import { withOperationMarks } from "./operation-marks.ts";
 import { withProviderMarks } from "./provider-marks.ts";
-import { withProbeTerms } from "./recorded-disks.ts";
+import { withRecordedDisks } from "./recorded-disks.ts";
 import { withProbesFirst } from "./unverified-states.ts";
 
 export interface AdaptedPlan extends Reconciled {
@@ -93,7 +93,7 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
       "granted, and waits while another resource has it. Starts and probes are told which one " +
       "their resource has last had.",
     apply(plan, context) {
-      const graph = withProbeTerms(plan.graph, context.replica);
+      const graph = withRecordedDisks(plan.graph, context.replica);
       return withHold(plan, withDiskGrants({ ...plan, graph }, context));
     },
   },

@@ -2,7 +2,7 @@
  * Keeps a resource on its file system: tells each start and probe which one its agent must find.
  * Source: docs/internals/disks.md.
  */
-import { type Operation, isProbe, isRecheck } from "@quorate/executor";
+import { DISK_OWN_META, type Operation, isProbe, isRecheck } from "@quorate/executor";
 import { readDiskUse, usesDisk, uuidOf } from "@quorate/ocf";
 import { type Replica, configuredId } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
@@ -45,21 +45,28 @@ export function candidateFor(
   return verdict === "confirmed" ? { disk: expected } : { disk, requirement };
 }
 
-/**
- * Makes a probe fail on another disk than the recorded one, so that no user starts there. After the
- * resource's own maintenance its users may have written to that disk, so the cluster adopts it.
- */
-export function withProbeTerms(graph: Graph, replica: Replica): Graph {
-  const { diskRecords, rechecks } = replica.notes;
-  if (diskRecords.size === 0) return graph;
+/** Adds the meta attributes that do not depend on a grant. */
+export function withRecordedDisks(graph: Graph, replica: Replica): Graph {
+  if (replica.notes.diskRecords.size === 0) return graph;
   const actions = graph.actions.map((action) => {
-    if (!isOperation(action) || !isProbe(action) || !usesDisk(action.agent)) return action;
-    const record = bindingRecord(replica, action);
-    const wasUnwatched =
-      isRecheck(action) && rechecks.primitives.has(configuredId(action.resource));
-    if (record === undefined || (wasUnwatched && record.wasDisabled !== true)) return action;
-    const terms = { ...requiring(record.disk), ...minimumFor(replica, action, record.disk) };
-    return { ...action, meta: { ...action.meta, ...terms } };
+    if (!isOperation(action) || action.intervalMs > 0 || !usesDisk(action.agent)) return action;
+    return { ...action, meta: { ...action.meta, ...termsOf(action, replica) } };
   });
   return { ...graph, actions };
+}
+
+/**
+ * A probe fails on another disk than the recorded one, so that no user starts there. After the
+ * resource's own maintenance its users may have written to that disk, so the cluster adopts it.
+ */
+function termsOf(action: OperationAction, replica: Replica): Operation["meta"] {
+  const record = bindingRecord(replica, action);
+  if (record === undefined) return {};
+  const { disk, wasDisabled = false } = record;
+  const own = wasDisabled ? {} : { [DISK_OWN_META]: uuidOf(disk) };
+  if (!isProbe(action)) return own;
+  const wasUnwatched =
+    isRecheck(action) && replica.notes.rechecks.primitives.has(configuredId(action.resource));
+  if (wasUnwatched && !wasDisabled) return {};
+  return { ...own, ...requiring(disk), ...minimumFor(replica, action, disk) };
 }
