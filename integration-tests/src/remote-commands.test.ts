@@ -164,6 +164,7 @@ const LINES: readonly (string | readonly string[] | { line: string; refusal: Reg
   { line: `fence accept-key none SHA256:${"A".repeat(43)}`, refusal: /no fence device none/ },
   { line: "resource confirm-stopped none --node node2", refusal: /no resource none/ },
   { line: "resource accept-loss none --node node2", refusal: /no replicated database none/ },
+  { line: "resource accept-disk none", refusal: /no resource none/ },
   "fence node node3",
   "wait healthy",
   "fence node3",

@@ -338,6 +338,7 @@ test("each call is allowed for the expected roles", () => {
     PolicyService RehearseFencing: administrator node
     PolicyService Cleanup: operator administrator node
     PolicyService ConfirmStopped: administrator node
+    PolicyService AcceptDisk: administrator node
     PolicyService SetAttribute: operator administrator node
     PolicyService RaiseAlarm: administrator node
     PolicyService ChangeNode: administrator node
@@ -397,6 +398,7 @@ test("each call is allowed for the expected roles", () => {
     KeyService RotateKeys: -
     PreflightService Preflight: administrator node
     PreflightService FindDevices: observer operator administrator node
+    PreflightService PlanDiskAcceptance: administrator node
     RecoveryService PlanRecovery: -
     RecoveryService Recover: -
     AlarmService PollAlarms: -

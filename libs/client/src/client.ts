@@ -41,6 +41,7 @@ import {
   keyProgressFromProto,
   preflightReportFromProto,
   type DeviceReport,
+  type DiskAcceptance,
   deviceReportFromProto,
   type CibOperation,
   type CibSection,
@@ -54,7 +55,12 @@ import {
 } from "@quorate/wire";
 import { type ActionCalls, actionCalls } from "./action-calls.ts";
 import { type RollingCalls, rollingCalls } from "./rolling-calls.ts";
-import { type CallLimits, DEFAULT_LIMITS_MS, changeLimitMs } from "./call-limits.ts";
+import {
+  type CallLimits,
+  DEFAULT_LIMITS_MS,
+  analysisLimitMs,
+  changeLimitMs,
+} from "./call-limits.ts";
 import { type DocumentCalls, documentCalls } from "./document-calls.ts";
 import { type DrillCalls, drillCalls } from "./drill-calls.ts";
 import { type HistoryCalls, historyCalls } from "./history-calls.ts";
@@ -200,6 +206,10 @@ export interface QuorateClient
   confirmFence(request: { node: NodeName; by: string }): Promise<void>;
   /** Confirms that a resource is stopped on a node, so that it may start elsewhere. */
   confirmStopped(request: { resource: string; node: NodeName; by: string }): Promise<void>;
+  /** Asks the nodes about the disks of a resource, and says what accepting them would override. */
+  planDiskAcceptance(resource: ResourceId): Promise<DiskAcceptance>;
+  /** Accepts a disk for a file system, and clears its failures. An empty `uuid` accepts any. */
+  acceptDisk(request: { resource: ResourceId; uuid: string; by: string }): Promise<void>;
   /**
    * Adds, removes or replaces a cluster member, and resolves when the change is committed. A new
    * node votes only after it has caught up with the Raft log.
@@ -340,6 +350,8 @@ export function connectClient(options: ClientOptions): QuorateClient {
       const { reports } = await unaryCall(preflight, "findDevices", request, limits.change);
       return reports.map(deviceReportFromProto);
     },
+    planDiskAcceptance: (resource) =>
+      unaryCall(preflight, "planDiskAcceptance", { resource }, analysisLimitMs(limits)),
     listEvents: (request = {}) => listEvents(events, limits, request),
     followEvents: (follow) =>
       track(
@@ -365,6 +377,7 @@ type PolicyCalls = Pick<
   | "finishUpgrade"
   | "confirmFence"
   | "confirmStopped"
+  | "acceptDisk"
   | "rehearseFencing"
   | "fenceHistory"
   | "cleanup"
@@ -407,6 +420,9 @@ function policyCalls(client: PolicyServiceClient, limits: CallLimits): PolicyCal
     },
     async confirmStopped({ resource, node, by }) {
       await unaryCall(client, "confirmStopped", { resource, node, by }, limits.change);
+    },
+    async acceptDisk({ resource, uuid, by }) {
+      await unaryCall(client, "acceptDisk", { resource, uuid, by }, limits.change);
     },
     async rehearseFencing({ device = null } = {}) {
       const { proofs } = await unaryCall(client, "rehearseFencing", { device }, limits.fence);

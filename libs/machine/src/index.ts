@@ -16,3 +16,4 @@ export type { AgentNeed } from "@quorate/health";
 export { inspectSetup } from "./inspect-setup.ts";
 export { addedPvfs2Faults } from "./inspect-pvfs2.ts";
 export { absentDevices } from "./inspect-block-devices.ts";
+export { INVENTORY_MS, diskInventory } from "./inspect-disk-inventory.ts";

@@ -2,7 +2,7 @@ export { checkPvfs2 } from "./check-pvfs2.ts";
 export type { ClusterFacts, Pvfs2Check } from "./check-pvfs2.ts";
 export { checkNodeSetup, setupFilesOf } from "./check-node-setup.ts";
 export { HOSTS_FILE, parseHosts } from "./parse-hosts.ts";
-export { mountPointsOf, twinsOf } from "./related-resources.ts";
+export { fileSystemsOfServers, mountPointsOf, twinsOf } from "./related-resources.ts";
 export type { FailoverTime } from "./check-retries.ts";
 export { clusterParts } from "./cib-resources.ts";
 export type { Finding, Severity } from "./finding.ts";

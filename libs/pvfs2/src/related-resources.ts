@@ -1,6 +1,6 @@
-/** Answers the PVFS2 agent's questions about the resources around its own. */
+/** Finds the resources around a PVFS2 server. */
 import type { Cib } from "@quorate/cib";
-import { clusterParts } from "./cib-resources.ts";
+import { type ClusterPart, clusterParts } from "./cib-resources.ts";
 
 /**
  * Returns the mount points of the file systems that move with a server, in CIB order. A server that
@@ -22,4 +22,21 @@ export function mountPointsOf(cib: Cib, resource: string): readonly string[] {
  */
 export function twinsOf(cib: Cib, resource: string): readonly string[] {
   return clusterParts(cib).daemons.flatMap(({ id }) => (id === resource ? [] : [id]));
+}
+
+/**
+ * Returns the file systems on which each server depends. Where servers share a group, a file system
+ * belongs to the next server, and to a later one only if that has no other.
+ */
+export function fileSystemsOfServers(cib: Cib): ReadonlyMap<string, readonly string[]> {
+  const { daemons, mounts, moveTogether, startsBefore } = clusterParts(cib);
+  return new Map(
+    daemons.map((daemon) => {
+      const precedes = (part: ClusterPart): boolean =>
+        moveTogether(part, daemon) && startsBefore(part, daemon);
+      const [all, earlier] = [mounts.filter(precedes), daemons.filter(precedes)];
+      const own = all.filter((mount) => !earlier.some((other) => startsBefore(mount, other)));
+      return [daemon.id, (own.length > 0 ? own : all).map(({ id }) => id)];
+    }),
+  );
 }

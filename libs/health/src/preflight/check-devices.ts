@@ -60,7 +60,10 @@ function* diskFaults(site: Site, need: ResourceNeed): Iterable<Fault> {
       better === null
         ? "use a name from /dev/disk/by-id that is the same on all nodes"
         : `configure the resource with ${better}, and attach that disk to the node`;
-    return wrongData(error(device.node, text, remedy), need);
+    const fault = error(device.node, text, remedy);
+    const required = site.requiredUuids?.get(resource);
+    const isRefused = required !== undefined && (device.content?.id ?? required) !== required;
+    return isRefused ? { ...fault, prevents: [resource] } : wrongData(fault, need);
   });
   yield* different;
   if (there.length > 1 && !isMade && different.length === 0 && !there.every(isKnown)) {
@@ -134,7 +137,7 @@ function referenceOf(found: OnNode<DeviceFacts>[], newcomer?: string): OnNode<De
 /**
  * Describes how `device` differs from `reference`, or returns null if no difference is detectable.
  */
-function differenceOf(device: DeviceFacts, reference: DeviceFacts): string | null {
+export function differenceOf(device: DeviceFacts, reference: DeviceFacts): string | null {
   const [own, other] = [device.content, reference.content];
   if (own !== null && other !== null && own.id !== other.id) {
     return `it holds ${contentText(own)} instead of ${contentText(other)}`;
@@ -149,7 +152,7 @@ function differenceOf(device: DeviceFacts, reference: DeviceFacts): string | nul
   return null;
 }
 
-function contentText({ type, id, label }: NonNullable<DeviceFacts["content"]>): string {
+export function contentText({ type, id, label }: NonNullable<DeviceFacts["content"]>): string {
   if (type === "" && id === "") return "no recognised data";
   const named = label === "" ? "" : ` "${label}"`;
   return `${type || "data"}${named} ${id}`.trimEnd();

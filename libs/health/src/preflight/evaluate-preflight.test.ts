@@ -524,6 +524,20 @@ test("preflight and the readiness get the same faults, each named once", () => {
   });
 });
 
+test.each([
+  ["another file system, without a record", "1111", [], true],
+  ["another file system than the recorded one", "1111", [["web_fs", "7f3a"]], false],
+  ["a copy of the recorded file system", "7f3a", [["web_fs", "7f3a"]], true],
+] as const)("whether a start on %s ends the recovery", (_, id, required, isFatal) => {
+  const other = { ...data, disk: "naa.700", content: { type: "ext4", id, label: "" } };
+  const nodes = ["a", "b", "c"].map((node) => {
+    const facts = { ...factsOf(node), devices: [node === "c" ? other : data] };
+    return { node, facts, silence: "", clock: null };
+  });
+  const input = { needs: needsOf(), nodes, requiredUuids: new Map(required) };
+  expect(failoverFindings(input, 1).lacks).toMatchObject([{ node: "c", isFatal }]);
+});
+
 test("the disk of the active node is the right one, even if it is in the minority", () => {
   const other = { devices: [{ ...data, content: { type: "ext4", id: "1111", label: "" } }] };
   const rows = evaluate({ a: other, b: other }, { activeOn: new Map([["web_fs", ["c"]]]) });

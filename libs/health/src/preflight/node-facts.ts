@@ -162,6 +162,8 @@ const NODE_FACTS = {
   problems: [{ check: "string", text: "string" }],
 } as const;
 
+export const DEVICE_FACTS: typeof NODE_FACTS.devices = NODE_FACTS.devices;
+
 export type NodeFacts = Shaped<typeof NODE_FACTS>;
 /** One entry of a list of facts, or a single fact that is known. */
 export type Fact<Name extends keyof NodeFacts> = ItemOf<NonNullable<NodeFacts[Name]>>;

@@ -49,6 +49,8 @@ export interface PreflightInput {
   readonly newcomer?: string;
   /** The nodes on which each primitive runs. Their devices are the reference for the others. */
   readonly activeOn?: ReadonlyMap<string, readonly string[]>;
+  /** The only UUID that a start of each file system resource would mount. */
+  readonly requiredUuids?: ReadonlyMap<string, string>;
   /** Set for machines that are no members yet, and so have checked no start. */
   readonly prerequisitesOf?: (resource: string) => readonly Prerequisite[];
   readonly links?: readonly LinkNeed[];

@@ -3,6 +3,7 @@
  * and from protobuf.
  */
 import type { DeviceReport, PreflightRow } from "@quorate/health";
+import type { DiskAcceptance } from "@quorate/policy-engine";
 import {
   type DeviceReportProto,
   PreflightAnswerProto,
@@ -22,7 +23,7 @@ export interface PreflightReport {
 }
 
 export type PreflightFinding = PreflightRow;
-export type { DeviceReport };
+export type { DeviceReport, DiskAcceptance };
 
 const at = fieldsOf("PreflightRow");
 const levels = enumTable<PreflightRow["level"], PreflightLevelProto>({

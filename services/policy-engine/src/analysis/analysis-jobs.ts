@@ -55,6 +55,7 @@ export interface ReadinessJob extends Pick<
   "settings" | "votes" | "fences" | "peerFailures" | "drills" | "copies"
 > {
   readonly checks: readonly NodeCheckAnswer[];
+  readonly requiredUuids?: ReadonlyMap<string, string>;
   /** The names of one loss. Default: each node and failure domain in turn. */
   readonly lose?: readonly string[];
 }
@@ -135,7 +136,7 @@ export const JOBS: Jobs = {
   patch: (cib, _nowMs, job) => patchOfOperation(cib, job),
   effect: (cib, nowMs, change) => predictEffect(withAssumedDigests(cib, nowMs), nowMs, change),
   predict: (cib, nowMs, job) => predictAction(withAssumedDigests(cib, nowMs), nowMs, job),
-  readiness(cib, nowMs, { checks, lose = [], ...input }) {
+  readiness(cib, nowMs, { checks, requiredUuids = new Map(), lose = [], ...input }) {
     const nodes = checks.map(({ name: node, facts, aheadMs }) => {
       const clock = { aheadMs, uncertaintyMs: 0 };
       return { node, facts: facts === null ? null : readFacts(facts), silence: "", clock };
@@ -144,7 +145,8 @@ export const JOBS: Jobs = {
       cib,
       checks.map(({ name }) => name),
     );
-    const found = failoverFindings({ needs: preflightNeeds(cib, checks), nodes, activeOn }, nowMs);
+    const needs = preflightNeeds(cib, checks);
+    const found = failoverFindings({ needs, nodes, activeOn, requiredUuids }, nowMs);
     const known = { cib, nowMs, ...found, ...input };
     if (lose.length === 0) return evaluateReadiness(known);
     const answer = evaluateLoss(known, lose);

@@ -8,6 +8,7 @@ import {
   failedPeerFencings,
   nodeRaceDelays,
   recordedCopies,
+  requiredUuids,
   schedulerInput,
   workingPeers,
 } from "@quorate/policy-engine";
@@ -66,6 +67,7 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
       peerFailures: failedPeerFencings(replica.cib, members),
       drills: drillResults(replica),
       checks,
+      requiredUuids: requiredUuids(replica),
       copies,
       lose,
     });

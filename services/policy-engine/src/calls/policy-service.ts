@@ -18,6 +18,7 @@ import {
   fenceRecordToProto,
   memberChangeFromProto,
 } from "@quorate/wire";
+import { acceptDiskCall } from "./accept-disk-calls.ts";
 import { alarmCall } from "./raise-custom-event.ts";
 import { decisionCalls } from "./decision-calls.ts";
 import type { DecisionStore } from "../store/decision-store.ts";
@@ -118,6 +119,7 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
       }));
       return {};
     }, log),
+    acceptDisk: rpcHandler(acceptDiskCall({ engine, requests, clock }), log),
     setAttribute: rpcHandler(async (request: SetAttributeRequestProto) => {
       const { node, name, value, expectedScore = null } = request;
       if (isMasked(value ?? "")) {

@@ -10,12 +10,15 @@ import {
 } from "@quorate/wire";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import type { Preflight } from "../node/preflight.ts";
+import { type PlanParts, planDiskAcceptanceCall } from "./accept-disk-calls.ts";
 
-export function createPreflightService(parts: {
-  readonly preflight: Pick<Preflight, "check" | "findDevices">;
-  readonly checkReadiness: CheckReadiness;
-  readonly log: Logger;
-}): {
+export function createPreflightService(
+  parts: PlanParts & {
+    readonly preflight: Pick<Preflight, "check" | "findDevices">;
+    readonly checkReadiness: CheckReadiness;
+    readonly log: Logger;
+  },
+): {
   readonly definition: typeof PreflightServiceService;
   readonly implementation: PreflightServiceServer;
 } {
@@ -33,6 +36,7 @@ export function createPreflightService(parts: {
       findDevices: rpcHandler(async ({ names }: { readonly names: readonly string[] }) => {
         return { reports: (await preflight.findDevices(names)).map(deviceReportToProto) };
       }, log),
+      planDiskAcceptance: rpcHandler(planDiskAcceptanceCall(parts), log),
     },
   };
 }

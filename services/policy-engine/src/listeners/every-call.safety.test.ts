@@ -138,6 +138,7 @@ test("each call is allowed only for the expected callers", async () => {
     PolicyService RehearseFencing: administrator, node
     PolicyService Cleanup: operator, administrator, node
     PolicyService ConfirmStopped: administrator, node
+    PolicyService AcceptDisk: administrator, node
     PolicyService SetAttribute: administrator, node
     PolicyService RaiseAlarm: administrator, node
     PolicyService ChangeNode: administrator, node
@@ -197,6 +198,7 @@ test("each call is allowed only for the expected callers", async () => {
     KeyService RotateKeys: -
     PreflightService Preflight: administrator, node
     PreflightService FindDevices: observer, operator, administrator, node
+    PreflightService PlanDiskAcceptance: administrator, node
     RecoveryService PlanRecovery: -
     RecoveryService Recover: -
     AlarmService PollAlarms: -

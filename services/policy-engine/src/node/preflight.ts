@@ -8,15 +8,19 @@ import { type BusSubjects, type NodeName, isSameNode, reasonOf } from "@quorate/
 import {
   CHECK_MS_MAX,
   GATHER_MS,
+  INVENTORY_MS,
   absentDevices,
   createInspector,
+  diskInventory,
   gatherFacts,
 } from "@quorate/machine";
 import {
   type ClockReading,
   DEVICES_MAX,
   type DeviceReport,
+  type DiskInventory,
   type NodeFacts,
+  type NodeInventory,
   type NodeNeed,
   type NodeReport,
   type Fact,
@@ -26,6 +30,7 @@ import {
   preflightNeeds,
   prerequisitesIn,
   readFacts,
+  readInventory,
   twoNodeGaps,
 } from "@quorate/health";
 import {
@@ -62,6 +67,8 @@ export interface Preflight {
   nodeCheck(node: NodeName, options: { readonly isFresh: boolean }): Promise<NodeCheckAnswer>;
   /** Asks the nodes that are online and run resources. Never rejects. */
   readonly findDevices: (names: readonly string[]) => Promise<readonly DeviceReport[]>;
+  /** Asks all nodes that run resources about these devices and their other disks. Never rejects. */
+  inventories(names: readonly string[]): Promise<readonly NodeInventory[]>;
   /** Answers a request from another policy-engine. */
   answer(payload: Uint8Array): Promise<Uint8Array>;
 }
@@ -89,9 +96,11 @@ export interface PreflightParts {
   readonly log: Logger;
 }
 
-const ALL = { nodeCheck: false, cached: false, devices: [] };
+const ALL = { nodeCheck: false, cached: false, devices: [], inventory: [] };
 /** A change waits for these answers. */
 const DEVICES_TIMEOUT_MS = 3_000;
+/** The readings that have begun at the deadline take a few more seconds. */
+const INVENTORY_TIMEOUT_MS = INVENTORY_MS + 8_000;
 const CLOCK_TIMEOUT_MS = 2_000;
 /**
  * The number of times a node's clock is sampled. The sample with the shortest round trip is used.
@@ -230,6 +239,25 @@ export function createPreflight(parts: PreflightParts): Preflight {
     return (await ask(node, question, DEVICES_TIMEOUT_MS)).devices?.missing ?? null;
   }
 
+  async function ownInventory(names: readonly string[]): Promise<DiskInventory> {
+    const starter = createProcessStarter(log);
+    try {
+      return await withinLimit(diskInventory(starter.run, names), INVENTORY_TIMEOUT_MS);
+    } finally {
+      starter.close();
+    }
+  }
+
+  async function inventoryOf(
+    node: NodeName,
+    names: readonly string[],
+  ): Promise<DiskInventory | null> {
+    if (node === config.node) return ownInventory(names);
+    if (!engine.replica.view.members.some((member) => member.node === node)) return null;
+    const question = { ...ALL, facts: false, inventory: [...names] };
+    return readInventory((await ask(node, question, INVENTORY_TIMEOUT_MS)).inventory ?? "");
+  }
+
   function silenceOf(node: NodeName): string {
     const peer = engine.report?.peers.find((one) => one.node === node);
     return peer?.state === "alive" ? "its policy-engine does not answer" : "it is unreachable";
@@ -278,6 +306,14 @@ export function createPreflight(parts: PreflightParts): Preflight {
       const missing = workers.map((node) => missingOn(node, names).catch(() => null));
       return Promise.all(workers.map(async (node, at) => ({ node, missing: await missing[at]! })));
     },
+    inventories(names) {
+      const workers = members().filter((node) => !nodeNeed(node).isWitness);
+      return Promise.all(
+        workers.map(async (node) => {
+          return { node, inventory: await inventoryOf(node, names).catch(() => null) };
+        }),
+      );
+    },
     async answer(payload) {
       const question = decodePreflightQuestion(payload);
       const { facts: isAsked, nodeCheck: isNodeCheck, cached, devices: names } = question;
@@ -285,7 +321,12 @@ export function createPreflight(parts: PreflightParts): Preflight {
         isNodeCheck ? parts.nodeChecks.facts({ isFresh: !cached }) : ownFacts();
       const facts = isAsked ? JSON.stringify(await gathered()) : undefined;
       const devices = names.length === 0 ? null : deviceReportToProto(await ownDevices(names));
-      return encodePreflightAnswer({ wallMs: clock.wallMs(), facts, isNodeCheck, devices });
+      const inventory =
+        question.inventory.length === 0
+          ? undefined
+          : JSON.stringify(await ownInventory(question.inventory));
+      const wallMs = clock.wallMs();
+      return encodePreflightAnswer({ wallMs, facts, isNodeCheck, devices, inventory });
     },
   };
 }

@@ -158,7 +158,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   const documents = createDocumentService(parts);
   const users = { ...parts, disk, agentSecrets, reviewer };
   const alerts = createNotifyService({ ...parts, missing: () => tasks.recipients.missing });
-  const machines = createPreflightService({ preflight, checkReadiness, log });
+  const machines = createPreflightService({ engine, requests, preflight, checkReadiness, log });
   const addresses = (): readonly string[] => controlAddresses({ config, engine });
   const login = { cluster: config.cluster, engine, requests, ring, addresses, clock, log };
   const logins = createLoginStore({ engine, requests, ring, clock });

@@ -52,6 +52,7 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "resource cleanup": { lines: ["", "web --node node2"], pacemaker: "crm_resource --cleanup" },
   "resource confirm-stopped": { lines: ["db --node node2"] },
   "resource accept-loss": { lines: ["db --node node2"] },
+  "resource accept-disk": { lines: ["data --dry-run", "data"] },
   "resource log": { lines: ["web", "web --failed"] },
   "resource create": {
     lines: [

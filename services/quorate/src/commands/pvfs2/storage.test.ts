@@ -14,7 +14,7 @@ import { runCli } from "../../run-cli.ts";
 
 const OCF = join(import.meta.dirname, "../../../../../deploy/ocf");
 const PRIMITIVES = Array.from(
-  { length: 12 },
+  { length: 13 },
   (_, at) => `<primitive id="s${at}" class="ocf" provider="quorate" type="PVFS2"/>`,
 );
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
@@ -87,6 +87,17 @@ test("an empty disk is refused and left empty, until the storage is replaced", a
   rmSync(disk, { recursive: true });
   renameSync(`${disk}.old`, disk);
   expect(await run("start")).toMatch(/^1 the storage is empty or foreign/);
+});
+
+test("accept-disk forgets the storage id too", async () => {
+  const { id, disk, run, cycle } = await makeServer();
+  await cycle();
+  rmSync(disk, { recursive: true });
+  expect(await quorate(`resource accept-disk ${id} --dry-run`)).toMatch(/^0 .*LOST.*Dry run/s);
+  expect(await run("start")).toMatch(/^1 the storage is empty or foreign/);
+  expect(await quorate(`resource accept-disk ${id}`)).toMatch(/^0 .*LOST.*Accepted/s);
+  expect(await quorate(`resource accept-disk ${id}`)).toMatch(/^0 .*nothing to accept/s);
+  await cycle();
 });
 
 test("a copy of the space is accepted; half of it, or another server's, is not", async () => {

@@ -26,6 +26,7 @@ import { addRebalanceCommand } from "./resource-rebalance.ts";
 import { addRestartCommand } from "./resource-restart.ts";
 import { addOperationCommands } from "./resource-operations.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
+import { addAcceptDiskCommand } from "./accept-disk.ts";
 import { addAcceptLossCommand } from "./accept-loss.ts";
 import { addConfirmStoppedCommand } from "./confirm-stopped.ts";
 
@@ -72,6 +73,7 @@ export function addResourceCommands(program: Command, cli: Cli): void {
   addChange(cli, cleanup, cleanUp);
   addConfirmStoppedCommand(resource, cli);
   addAcceptLossCommand(resource, cli);
+  addAcceptDiskCommand(resource, cli);
   addRestartCommand(resource, cli);
   addMoveCommands(resource, cli);
   addRebalanceCommand(resource, cli);

@@ -125,6 +125,7 @@ const READING: readonly (keyof QuorateClient)[] = [
   "getDocument",
   "preflight",
   "findDevices",
+  "planDiskAcceptance",
   "getRun",
   "listRecipients",
   "listDeadLetters",
