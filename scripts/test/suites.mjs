@@ -228,6 +228,7 @@ const SYSTEM = [
   ]),
   clusters("local-liveness", "hung and killed services, and a full /run", 120, ["local-liveness"]),
   clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", 260, [
+    "disk-records",
     "disks",
     "drbd-handlers",
     "first-cluster",

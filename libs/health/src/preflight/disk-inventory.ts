@@ -1,20 +1,18 @@
 /** The disks that each node has, and what they say about one resource's `device`. Pure. */
 import { mayRunOn } from "./allowed-nodes.ts";
 import { contentText, differenceOf } from "./check-devices.ts";
-import { type Shaped, readShaped } from "./json-shape.ts";
+import { readShaped } from "./json-shape.ts";
 import { DEVICE_FACTS, type Fact } from "./node-facts.ts";
 import type { ResourceNeed } from "./resource-needs.ts";
 
-const DISK_INVENTORY = {
+export interface DiskInventory {
   /** The devices that the node was asked about. */
-  named: DEVICE_FACTS,
-  /** All devices on which no other lies, so neither the paths of a multipath device. */
-  all: DEVICE_FACTS,
+  readonly named: readonly Fact<"devices">[];
+  /** All devices except those below another, such as the paths of a multipath device. */
+  readonly all: readonly Fact<"devices">[];
   /** False if the time ran out, or a device hangs. */
-  isComplete: "boolean",
-} as const;
-
-export type DiskInventory = Shaped<typeof DISK_INVENTORY>;
+  readonly isComplete: boolean;
+}
 
 export interface NodeInventory {
   readonly node: string;
@@ -34,8 +32,9 @@ export interface DiskComparison {
 
 /** Returns null if the text is invalid. */
 export function readInventory(text: string): DiskInventory | null {
+  const shape = { named: DEVICE_FACTS, all: DEVICE_FACTS, isComplete: "boolean" };
   try {
-    return readShaped(DISK_INVENTORY, JSON.parse(text)) as DiskInventory;
+    return readShaped(shape, JSON.parse(text)) as DiskInventory;
   } catch {
     return null;
   }
