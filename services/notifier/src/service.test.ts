@@ -96,6 +96,7 @@ class OutboxPeer {
       fenceNode: unused,
       confirmFence: unused,
       confirmStopped: unused,
+      acceptDisk: unused,
       fenceHistory: unused,
       cleanup: unused,
       setAttribute: unused,

@@ -17,9 +17,13 @@ export const DISK_STEPS: Readonly<Record<string, Step>> = {
   "hold-disk": step((at, device, node) => at.disks.hold(device, node)),
   "release-disks": step((at) => at.disks.release()),
   "stall-disks": step((at, lastsMs) => at.disks.stall(Number(lastsMs))),
-  "accept-disk": step((at, resource) =>
-    at.request({ kind: "cleanup", resource, node: null, acceptedUuid: at.disks.accept(resource) }),
-  ),
+  "accept-disk": {
+    ...step((at, resource) => {
+      const acceptedUuid = at.disks.accept(resource);
+      at.request({ kind: "cleanup", resource, node: null, acceptedUuid });
+    }),
+    calls: ["AcceptDisk"],
+  },
 };
 
 function step(perform: Step["perform"]): Step {
