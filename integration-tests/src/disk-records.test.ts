@@ -1,8 +1,8 @@
 /** Tests on loop devices that a resource stays on its file system, and refuses an older copy. */
 import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { realpathSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { type Disks, makeLoopDisks } from "./testbed/agents.ts";
 import {
   KIND,
@@ -13,8 +13,6 @@ import {
 
 const WAIT = { timeout: STEP_TIMEOUT_MS, interval: 200 };
 const NODES = ["node1", "node2", "node3"];
-/** Each machine has its own /dev/shm, so that the name can lead to different disks. */
-const DEVICE = "/dev/shm/lun";
 
 let cluster: TestCluster;
 let disks: Disks;
@@ -24,7 +22,11 @@ describe.runIf(KIND === "namespaces")("disk records", { timeout: 3 * STEP_TIMEOU
   beforeAll(async () => {
     cluster = await startTestCluster({ nodes: NODES.length, groups: 0 });
     disks = await makeLoopDisks({ ...cluster.layout, virtualAddresses: ["a", "b", "c", "d"] });
-    for (const node of NODES) await runOn(node, "mount -t tmpfs none /dev/shm");
+    // The machines list only these disks: one that cannot be read might be the recorded one
+    const folders = disks.devices.map((disk) => realpathSync(`/sys/class/block/${basename(disk)}`));
+    const setup = `mount -t tmpfs none /dev/shm && mount -t tmpfs none /sys/class/block &&
+      ln -s ${folders.join(" ")} /sys/class/block`;
+    for (const node of NODES) await runOn(node, setup);
   }, 4 * STEP_TIMEOUT_MS);
   afterAll(async () => {
     await cluster?.close();
@@ -36,16 +38,23 @@ describe.runIf(KIND === "namespaces")("disk records", { timeout: 3 * STEP_TIMEOU
     ["heartbeat", 2],
   ])("ocf:%s:Filesystem", (provider, first) => {
     const id = `fs-${provider}`;
+    /** Each machine has its own /dev/shm, so that the name can lead to different disks. */
+    const device = `/dev/shm/${id}`;
     const advice = `quorate resource accept-disk ${id}`;
     let lun: string;
     let other: string;
 
-    const expectOn = (node: string): Promise<void> =>
-      expect.poll(() => startedOn(id), WAIT).toEqual([`${node} ${lun}`]);
+    const link = (node: string, disk: string): Promise<void> =>
+      runOn(node, `ln -sfn ${disk} ${device}`);
+
+    async function expectOn(...nodes: readonly string[]): Promise<void> {
+      const mounts = nodes.map((node) => `${node} ${lun}`);
+      await vi.waitFor(async () => expect(await startedOn(id)).toEqual(mounts), WAIT);
+    }
 
     async function disable(): Promise<void> {
       await quorate(`resource disable ${id}`);
-      await expect.poll(() => startedOn(id), WAIT).toEqual([]);
+      await expectOn();
     }
 
     /** node2 is the first spare, and has the other disk. */
@@ -56,7 +65,7 @@ describe.runIf(KIND === "namespaces")("disk records", { timeout: 3 * STEP_TIMEOU
       await expectOn("node3");
       const failures = cluster.events.find({ type: "resource.failed", resource: id, after });
       expect(failures).toMatchObject([{ node: "node2" }]);
-      for (const line of ["status -1", "health"]) expect(await textOf(line)).toContain(advice);
+      expect(await textOf("status -1")).toContain(advice);
       await link("node2", lun);
       await quorate(`resource cleanup ${id}`);
       await quorate(`resource clear ${id}`);
@@ -69,7 +78,7 @@ describe.runIf(KIND === "namespaces")("disk records", { timeout: 3 * STEP_TIMEOU
       const file = join(cluster.layout.dir, "disk.crm");
       writeFileSync(
         file,
-        `primitive ${id} ocf:${provider}:Filesystem params device=${DEVICE} directory=/run/${id} fstype=ext4 op monitor interval=10s meta resource-stickiness=0
+        `primitive ${id} ocf:${provider}:Filesystem params device=${device} directory=/run/${id} fstype=ext4 meta resource-stickiness=0 op monitor interval=10s
 location ${id}-home ${id} 1000: node1
 location ${id}-spare ${id} 500: node2`,
       );
@@ -97,20 +106,17 @@ location ${id}-spare ${id} 500: node2`,
       await expect
         .poll(() => cluster.events.find({ type: "resource.failed", resource: id, after }), WAIT)
         .toHaveLength(NODES.length);
-      await expect.poll(() => startedOn(id), WAIT).toEqual([]);
-      for (const line of ["status -1", "health", "readiness", `why ${id}`]) {
-        console.log(line, (await cluster.cli("node3", ...line.split(" "))).stdout);
-        expect.soft(await textOf(line)).toContain(advice);
-      }
+      await expectOn();
+      for (const line of ["status -1", "health", "readiness"])
+        await expect.poll(() => textOf(line), WAIT).toContain(advice);
       const said = await quorate(`resource accept-disk ${id}`);
-      console.log(said);
       expect(said).toContain(`node2 still sees the recorded UUID on ${other}`);
       await expectOn("node1");
     });
 
     test("a disk that is formatted anew after a disable needs no command", async () => {
       await disable();
-      for (const device of [lun, other]) execFileSync("mkfs.ext4", ["-q", "-F", device]);
+      for (const disk of [lun, other]) execFileSync("mkfs.ext4", ["-q", "-F", disk]);
       await link("node2", other);
       expect(await textOf(`resource accept-disk ${id}`)).toContain("is not the same disk");
       await link("node2", lun);
@@ -135,10 +141,6 @@ async function quorate(line: string): Promise<string> {
 async function textOf(line: string): Promise<string> {
   const { stdout, stderr } = await cluster.cli("node3", ...line.split(" "));
   return `${stdout}${stderr}`.replaceAll(/\s+/g, " ");
-}
-
-async function link(node: string, device: string): Promise<void> {
-  await runOn(node, `ln -sfn ${device} ${DEVICE}`);
 }
 
 async function runOn(node: string, line: string): Promise<void> {

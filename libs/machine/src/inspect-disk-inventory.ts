@@ -12,8 +12,7 @@ export async function diskInventory(run: Run, names: readonly string[]): Promise
   const inspector = createInspector(run, INVENTORY_MS);
   const named = await deviceFacts(inspector, names);
   const all = await deviceFacts(inspector, await topmostDevices("/sys/class/block"));
-  const hangs = inspector.problems.some(({ check }) => check === "answers");
-  return { named, all, isComplete: !hangs && !inspector.isLate() };
+  return { named, all, isComplete: inspector.problems.length === 0 && !inspector.isLate() };
 }
 
 /**

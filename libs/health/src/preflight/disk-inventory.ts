@@ -10,7 +10,7 @@ export interface DiskInventory {
   readonly named: readonly Fact<"devices">[];
   /** All devices except those below another, such as the paths of a multipath device. */
   readonly all: readonly Fact<"devices">[];
-  /** False if the time ran out, or a device hangs. */
+  /** False if the time ran out, or a device could not be read. */
   readonly isComplete: boolean;
 }
 
