@@ -2,9 +2,10 @@
  * Converts the report of `quorate preflight`, and the related queries between policy-engines, to
  * and from protobuf.
  */
-import type { DeviceReport, PreflightRow } from "@quorate/health";
+import type { BootSubject, DeviceReport, PreflightRow } from "@quorate/health";
 import type { DiskAcceptance } from "@quorate/policy-engine";
 import {
+  type BootSubjectProto,
   type DeviceReportProto,
   PreflightAnswerProto,
   PreflightLevelProto,
@@ -23,7 +24,7 @@ export interface PreflightReport {
 }
 
 export type PreflightFinding = PreflightRow;
-export type { DeviceReport, DiskAcceptance };
+export type { BootSubject, DeviceReport, DiskAcceptance };
 
 const at = fieldsOf("PreflightRow");
 const levels = enumTable<PreflightRow["level"], PreflightLevelProto>({
@@ -74,10 +75,25 @@ export function decodePreflightAnswer(bytes: Uint8Array): PreflightAnswerProto {
   return decodeWire("PreflightAnswer", PreflightAnswerProto, bytes);
 }
 
-export function deviceReportToProto({ node, missing }: DeviceReport): DeviceReportProto {
-  return { node, hasAnswered: missing !== null, missing: [...(missing ?? [])] };
+export function deviceReportToProto(report: DeviceReport): DeviceReportProto {
+  const { node, missing, bootStarts = [] } = report;
+  const hasAnswered = missing !== null;
+  return { node, hasAnswered, missing: [...(missing ?? [])], bootStarts: [...bootStarts] };
 }
 
 export function deviceReportFromProto(report: DeviceReportProto): DeviceReport {
-  return { node: report.node, missing: report.hasAnswered ? report.missing : null };
+  const { node, hasAnswered, missing, bootStarts } = report;
+  return {
+    node,
+    missing: hasAnswered ? missing : null,
+    ...(bootStarts.length > 0 && { bootStarts }),
+  };
+}
+
+export function bootSubjectToProto(subject: BootSubject): BootSubjectProto {
+  return { ...subject, parameters: new Map(Object.entries(subject.parameters)) };
+}
+
+export function bootSubjectFromProto(subject: BootSubjectProto): BootSubject {
+  return { ...subject, parameters: Object.fromEntries(subject.parameters) };
 }
