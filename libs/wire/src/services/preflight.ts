@@ -3,6 +3,7 @@
  * and from protobuf.
  */
 import type { BootSubject, DeviceReport, PreflightRow } from "@quorate/health";
+import type { DiskAcceptance } from "@quorate/policy-engine";
 import {
   type BootSubjectProto,
   type DeviceReportProto,
@@ -23,7 +24,7 @@ export interface PreflightReport {
 }
 
 export type PreflightFinding = PreflightRow;
-export type { BootSubject, DeviceReport };
+export type { BootSubject, DeviceReport, DiskAcceptance };
 
 const at = fieldsOf("PreflightRow");
 const levels = enumTable<PreflightRow["level"], PreflightLevelProto>({

@@ -12,12 +12,15 @@ import {
 } from "@quorate/wire";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import type { Preflight } from "../node/preflight.ts";
+import { type PlanParts, planDiskAcceptanceCall } from "./accept-disk-calls.ts";
 
-export function createPreflightService(parts: {
-  readonly preflight: Pick<Preflight, "check" | "findDevices">;
-  readonly checkReadiness: CheckReadiness;
-  readonly log: Logger;
-}): {
+export function createPreflightService(
+  parts: PlanParts & {
+    readonly preflight: Pick<Preflight, "check" | "findDevices">;
+    readonly checkReadiness: CheckReadiness;
+    readonly log: Logger;
+  },
+): {
   readonly definition: typeof PreflightServiceService;
   readonly implementation: PreflightServiceServer;
 } {
@@ -36,6 +39,7 @@ export function createPreflightService(parts: {
         const question = { devices: names, resources: resources.map(bootSubjectFromProto) };
         return { reports: (await preflight.findDevices(question)).map(deviceReportToProto) };
       }, log),
+      planDiskAcceptance: rpcHandler(planDiskAcceptanceCall(parts), log),
     },
   };
 }

@@ -8,8 +8,10 @@ import { type BusSubjects, type NodeName, isSameNode, reasonOf } from "@quorate/
 import {
   CHECK_MS_MAX,
   GATHER_MS,
+  INVENTORY_MS,
   absentDevices,
   createInspector,
+  diskInventory,
   findBootStarts,
   gatherFacts,
 } from "@quorate/machine";
@@ -17,7 +19,9 @@ import {
   type ClockReading,
   DEVICES_MAX,
   type DeviceReport,
+  type DiskInventory,
   type NodeFacts,
+  type NodeInventory,
   type NodeNeed,
   type NodeQuestion,
   type NodeReport,
@@ -28,6 +32,7 @@ import {
   preflightNeeds,
   prerequisitesIn,
   readFacts,
+  readInventory,
   twoNodeGaps,
 } from "@quorate/health";
 import {
@@ -67,6 +72,8 @@ export interface Preflight {
   nodeCheck(node: NodeName, options: { readonly isFresh: boolean }): Promise<NodeCheckAnswer>;
   /** Asks the nodes that are online and run resources. Never rejects. */
   readonly findDevices: (question: NodeQuestion) => Promise<readonly DeviceReport[]>;
+  /** Asks all nodes that run resources about these devices and their other disks. Never rejects. */
+  inventories(names: readonly string[]): Promise<readonly NodeInventory[]>;
   /** Answers a request from another policy-engine. */
   answer(payload: Uint8Array): Promise<Uint8Array>;
 }
@@ -94,9 +101,11 @@ export interface PreflightParts {
   readonly log: Logger;
 }
 
-const ALL = { nodeCheck: false, cached: false, devices: [], resources: [] };
+const ALL = { nodeCheck: false, cached: false, devices: [], resources: [], inventory: [] };
 /** A change waits for these answers. */
 const DEVICES_TIMEOUT_MS = 3_000;
+/** The readings that have begun at the deadline take a few more seconds. */
+const INVENTORY_TIMEOUT_MS = INVENTORY_MS + 8_000;
 const CLOCK_TIMEOUT_MS = 2_000;
 /**
  * The number of times a node's clock is sampled. The sample with the shortest round trip is used.
@@ -242,6 +251,25 @@ export function createPreflight(parts: PreflightParts): Preflight {
     return answer.devices ? deviceReportFromProto(answer.devices) : null;
   }
 
+  async function ownInventory(names: readonly string[]): Promise<DiskInventory> {
+    const starter = createProcessStarter(log);
+    try {
+      return await withinLimit(diskInventory(starter.run, names), INVENTORY_TIMEOUT_MS);
+    } finally {
+      starter.close();
+    }
+  }
+
+  async function inventoryOf(
+    node: NodeName,
+    names: readonly string[],
+  ): Promise<DiskInventory | null> {
+    if (node === config.node) return ownInventory(names);
+    if (!engine.replica.view.members.some((member) => member.node === node)) return null;
+    const question = { ...ALL, facts: false, inventory: [...names] };
+    return readInventory((await ask(node, question, INVENTORY_TIMEOUT_MS)).inventory ?? "");
+  }
+
   function silenceOf(node: NodeName): string {
     const peer = engine.report?.peers.find((one) => one.node === node);
     return peer?.state === "alive" ? "its policy-engine does not answer" : "it is unreachable";
@@ -295,6 +323,14 @@ export function createPreflight(parts: PreflightParts): Preflight {
         }),
       );
     },
+    inventories(names) {
+      const workers = members().filter((node) => !nodeNeed(node).isWitness);
+      return Promise.all(
+        workers.map(async (node) => {
+          return { node, inventory: await inventoryOf(node, names).catch(() => null) };
+        }),
+      );
+    },
     async answer(payload) {
       const question = decodePreflightQuestion(payload);
       const { facts: isAsked, nodeCheck: isNodeCheck, cached, devices: names } = question;
@@ -305,7 +341,12 @@ export function createPreflight(parts: PreflightParts): Preflight {
       const isChange = names.length + resources.length > 0;
       const report = isChange ? await ownDevices({ devices: names, resources }) : null;
       const devices = report && deviceReportToProto(report);
-      return encodePreflightAnswer({ wallMs: clock.wallMs(), facts, isNodeCheck, devices });
+      const inventory =
+        question.inventory.length === 0
+          ? undefined
+          : JSON.stringify(await ownInventory(question.inventory));
+      const wallMs = clock.wallMs();
+      return encodePreflightAnswer({ wallMs, facts, isNodeCheck, devices, inventory });
     },
   };
 }
