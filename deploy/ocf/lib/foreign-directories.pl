@@ -33,7 +33,16 @@ sub foreign_mounts {
     my @rest = grep { $_->{directory} ne $directory && !is_recorded($_) && !allows_other_nodes($_) }
         @mounts;
     @rest = without_mounts([recorded_by_others(@mounts)], @rest) or return;
+    @rest = grep { !is_unrelated($_) } @rest or return;
     return without_mounts([configured_for_other_agents(@rest)], @rest);
+}
+
+# True if the cluster would refuse this file system anyway: `device` names another disk on this node.
+sub is_unrelated {
+    my ($mount) = @_;
+    my $own = manager_says('quorate_disk_own');
+    my $uuid = $own eq '' ? undef : tag_of($mount->{source}, 'UUID');
+    return length $uuid && uuid_word($uuid) ne $own;
 }
 
 # Returns the given mounts without those in @$known and their bind mounts.
@@ -60,9 +69,8 @@ sub unnamed_disks {
     return if !defined $tag && !has_option('loop');
     my @mounts = grep { $_->{source} =~ m{^/dev/} } read_mounts() or return;
     if (defined $tag) {
-        my @words = (qw(blkid -c /dev/null -o device -t), qq($tag="$value"), '--');
-        my (undef, $text) =
-            run_program(least(left_ms(), $LOOKUP_MS), @words, map { $_->{source} } @mounts);
+        my @words = tag_search_command($tag, $value, map { $_->{source} } @mounts);
+        my (undef, $text) = run_program(least(left_ms(), $LOOKUP_MS), @words);
         my %has_tag = map { $_ => 1 } split /\n/, $text;
         return grep { $has_tag{$_->{source}} } @mounts;
     }
@@ -71,6 +79,12 @@ sub unnamed_disks {
         $_->{source} eq $image
             || (read_file(block_device($_) . '/loop/backing_file') // '') eq "$image\n";
     } @mounts;
+}
+
+# The command prints those of the given devices that have the label or UUID, and opens no other.
+sub tag_search_command {
+    my ($tag, $value, @devices) = @_;
+    return (qw(blkid -c /dev/null -o device -t), qq($tag="$value"), '--', @devices);
 }
 
 # Returns the mounts in @$all that a stop removes together with $of, which may be gone already:

@@ -40,7 +40,10 @@ import {
   issueFromProto,
   keyProgressFromProto,
   preflightReportFromProto,
+  type BootSubject,
   type DeviceReport,
+  type DiskAcceptance,
+  bootSubjectToProto,
   deviceReportFromProto,
   type CibOperation,
   type CibSection,
@@ -54,7 +57,12 @@ import {
 } from "@quorate/wire";
 import { type ActionCalls, actionCalls } from "./action-calls.ts";
 import { type RollingCalls, rollingCalls } from "./rolling-calls.ts";
-import { type CallLimits, DEFAULT_LIMITS_MS, changeLimitMs } from "./call-limits.ts";
+import {
+  type CallLimits,
+  DEFAULT_LIMITS_MS,
+  analysisLimitMs,
+  changeLimitMs,
+} from "./call-limits.ts";
 import { type DocumentCalls, documentCalls } from "./document-calls.ts";
 import { type DrillCalls, drillCalls } from "./drill-calls.ts";
 import { type HistoryCalls, historyCalls } from "./history-calls.ts";
@@ -200,6 +208,10 @@ export interface QuorateClient
   confirmFence(request: { node: NodeName; by: string }): Promise<void>;
   /** Confirms that a resource is stopped on a node, so that it may start elsewhere. */
   confirmStopped(request: { resource: string; node: NodeName; by: string }): Promise<void>;
+  /** Asks the nodes about the disks of a resource, and says what accepting them would override. */
+  planDiskAcceptance(resource: ResourceId): Promise<DiskAcceptance>;
+  /** Accepts a disk for a file system, and clears its failures. An empty `uuid` accepts any. */
+  acceptDisk(request: { resource: ResourceId; uuid: string; by: string }): Promise<void>;
   /**
    * Adds, removes or replaces a cluster member, and resolves when the change is committed. A new
    * node votes only after it has caught up with the Raft log.
@@ -232,8 +244,11 @@ export interface QuorateClient
   rotateKeys(request: { begin: boolean; by: string }): Promise<readonly KeyProgress[]>;
   /** Runs the preflight checks on all nodes, which takes up to a minute. */
   preflight(): Promise<PreflightReport>;
-  /** Asks the nodes which of these block devices they lack. */
-  findDevices(names: readonly string[]): Promise<readonly DeviceReport[]>;
+  /** Asks the nodes which block devices they lack, and which resources they start at boot. */
+  findDevices(
+    names: readonly string[],
+    resources?: readonly BootSubject[],
+  ): Promise<readonly DeviceReport[]>;
   /**
    * Tests fencing by reading every node's power status through all fence devices, or only through
    * `device`. No node is powered off or on.
@@ -335,11 +350,13 @@ export function connectClient(options: ClientOptions): QuorateClient {
     async preflight() {
       return preflightReportFromProto(await unaryCall(preflight, "preflight", {}, limits.fence));
     },
-    async findDevices(names) {
-      const request = { names: [...names] };
+    async findDevices(names, resources = []) {
+      const request = { names: [...names], resources: resources.map(bootSubjectToProto) };
       const { reports } = await unaryCall(preflight, "findDevices", request, limits.change);
       return reports.map(deviceReportFromProto);
     },
+    planDiskAcceptance: (resource) =>
+      unaryCall(preflight, "planDiskAcceptance", { resource }, analysisLimitMs(limits)),
     listEvents: (request = {}) => listEvents(events, limits, request),
     followEvents: (follow) =>
       track(
@@ -365,6 +382,7 @@ type PolicyCalls = Pick<
   | "finishUpgrade"
   | "confirmFence"
   | "confirmStopped"
+  | "acceptDisk"
   | "rehearseFencing"
   | "fenceHistory"
   | "cleanup"
@@ -407,6 +425,9 @@ function policyCalls(client: PolicyServiceClient, limits: CallLimits): PolicyCal
     },
     async confirmStopped({ resource, node, by }) {
       await unaryCall(client, "confirmStopped", { resource, node, by }, limits.change);
+    },
+    async acceptDisk({ resource, uuid, by }) {
+      await unaryCall(client, "acceptDisk", { resource, uuid, by }, limits.change);
     },
     async rehearseFencing({ device = null } = {}) {
       const { proofs } = await unaryCall(client, "rehearseFencing", { device }, limits.fence);

@@ -406,6 +406,14 @@ export const OF_DC = {
     accept: "possible",
     legacy: "none",
   },
+  "boot-start": {
+    about: "An enabled unit, or a line of /etc/fstab, starts a resource when a node boots",
+    summary: "A node that boots can start {resource} outside the cluster: {cause}",
+    remedy: "{fix}",
+    evidence: "checked",
+    accept: "possible",
+    legacy: "none",
+  },
   "guest-migration": {
     summary: "Guests cannot migrate to {node} from {sources}: {cause}",
     remedy: "Repair libvirt there, or the access to it, then run `{command}`",
@@ -919,6 +927,13 @@ export const OF_NODE = {
     remedy: "Check its paths and its load",
     detail: "{node}: the data disk has not completed a write for {age}{effect}",
     isSeenByPeers: true,
+  },
+  "storage/stalled": {
+    severity: "critical",
+    summary: "{resource}: the disk of {path} on {node} does not answer",
+    remedy:
+      "Check the storage and its paths. The cluster moves nothing, because the unmount would hang and get {node} fenced",
+    legacy: "none",
   },
   "storage/space": {
     summary: "{resource}: {path} on {node} has less than 5 % of its space left",

@@ -461,9 +461,11 @@ test("requires the alert agents on every node", () => {
 test("reports an enabled unit of a managed daemon, even where the resource may not run", () => {
   const never = `<rsc_location id="l" rsc="proxy" node="b" score="-INFINITY"/>`;
   const needs = needsOf(GROUP + primitive("proxy", "ocf:heartbeat:nginx", {}), never);
-  const enabledUnits = [{ agent: "ocf:heartbeat:nginx", unit: "nginx.service" }];
-  expect(evaluate({ b: { enabledUnits } }, { needs })).toEqual([
-    "warning programs b: nginx.service is enabled: systemd starts it at boot, outside the control of the resource proxy",
+  const bootStarts = [
+    { resource: "proxy", text: "nginx.service is enabled", remedy: "disable it" },
+  ];
+  expect(evaluate({ b: { bootStarts } }, { needs })).toEqual([
+    "warning programs b: proxy can start at boot, outside the cluster: nginx.service is enabled",
   ]);
 });
 
@@ -522,6 +524,20 @@ test("preflight and the readiness get the same faults, each named once", () => {
     unchecked: ["c"],
     doubts: [{ node: "b", text: expect.stringMatching(/web_ip .* start is assumed to do/) }],
   });
+});
+
+test.each([
+  ["another file system, without a record", "1111", [], true],
+  ["another file system than the recorded one", "1111", [["web_fs", "7f3a"]], false],
+  ["a copy of the recorded file system", "7f3a", [["web_fs", "7f3a"]], true],
+] as const)("whether a start on %s ends the recovery", (_, id, required, isFatal) => {
+  const other = { ...data, disk: "naa.700", content: { type: "ext4", id, label: "" } };
+  const nodes = ["a", "b", "c"].map((node) => {
+    const facts = { ...factsOf(node), devices: [node === "c" ? other : data] };
+    return { node, facts, silence: "", clock: null };
+  });
+  const input = { needs: needsOf(), nodes, requiredUuids: new Map(required) };
+  expect(failoverFindings(input, 1).lacks).toMatchObject([{ node: "c", isFatal }]);
 });
 
 test("the disk of the active node is the right one, even if it is in the minority", () => {

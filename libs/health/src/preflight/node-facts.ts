@@ -75,8 +75,8 @@ const NODE_FACTS = {
       missing: [{ name: "string", package: { orNull: "string" } }],
     },
   ],
-  /** The systemd units that start the daemon of an agent at boot. */
-  enabledUnits: [{ agent: "string", unit: "string" }],
+  /** The enabled units, and the lines of /etc/fstab, that start a resource at boot. */
+  bootStarts: [{ resource: "string", text: "string", remedy: "string" }],
   /** Other reasons why the unit of an agent's daemon is unsafe for a resource. */
   unitHazards: [{ agent: "string", text: "string", remedy: "string" }],
   /** `isEnabled`: systemd starts Pacemaker at boot. */
@@ -161,6 +161,8 @@ const NODE_FACTS = {
   /** The preflight checks whose data could not be collected, with the reasons. */
   problems: [{ check: "string", text: "string" }],
 } as const;
+
+export const DEVICE_FACTS: typeof NODE_FACTS.devices = NODE_FACTS.devices;
 
 export type NodeFacts = Shaped<typeof NODE_FACTS>;
 /** One entry of a list of facts, or a single fact that is known. */

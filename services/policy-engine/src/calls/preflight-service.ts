@@ -5,17 +5,22 @@ import { type Logger, rpcHandler } from "@quorate/runtime";
 import {
   type PreflightServiceServer,
   PreflightServiceService,
+  type FindDevicesRequestProto,
+  bootSubjectFromProto,
   deviceReportToProto,
   preflightReportToProto,
 } from "@quorate/wire";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import type { Preflight } from "../node/preflight.ts";
+import { type PlanParts, planDiskAcceptanceCall } from "./accept-disk-calls.ts";
 
-export function createPreflightService(parts: {
-  readonly preflight: Pick<Preflight, "check" | "findDevices">;
-  readonly checkReadiness: CheckReadiness;
-  readonly log: Logger;
-}): {
+export function createPreflightService(
+  parts: PlanParts & {
+    readonly preflight: Pick<Preflight, "check" | "findDevices">;
+    readonly checkReadiness: CheckReadiness;
+    readonly log: Logger;
+  },
+): {
   readonly definition: typeof PreflightServiceService;
   readonly implementation: PreflightServiceServer;
 } {
@@ -30,9 +35,11 @@ export function createPreflightService(parts: {
     definition: PreflightServiceService,
     implementation: {
       preflight: rpcHandler(check, log),
-      findDevices: rpcHandler(async ({ names }: { readonly names: readonly string[] }) => {
-        return { reports: (await preflight.findDevices(names)).map(deviceReportToProto) };
+      findDevices: rpcHandler(async ({ names, resources }: FindDevicesRequestProto) => {
+        const question = { devices: names, resources: resources.map(bootSubjectFromProto) };
+        return { reports: (await preflight.findDevices(question)).map(deviceReportToProto) };
       }, log),
+      planDiskAcceptance: rpcHandler(planDiskAcceptanceCall(parts), log),
     },
   };
 }

@@ -8,16 +8,22 @@ import { type BusSubjects, type NodeName, isSameNode, reasonOf } from "@quorate/
 import {
   CHECK_MS_MAX,
   GATHER_MS,
+  INVENTORY_MS,
   absentDevices,
   createInspector,
+  diskInventory,
+  findBootStarts,
   gatherFacts,
 } from "@quorate/machine";
 import {
   type ClockReading,
   DEVICES_MAX,
   type DeviceReport,
+  type DiskInventory,
   type NodeFacts,
+  type NodeInventory,
   type NodeNeed,
+  type NodeQuestion,
   type NodeReport,
   type Fact,
   type PreflightNeeds,
@@ -26,6 +32,7 @@ import {
   preflightNeeds,
   prerequisitesIn,
   readFacts,
+  readInventory,
   twoNodeGaps,
 } from "@quorate/health";
 import {
@@ -39,8 +46,11 @@ import {
 import { Timer } from "@quorate/runtime/timer";
 import {
   type PreflightReport,
+  bootSubjectFromProto,
+  bootSubjectToProto,
   decodePreflightAnswer,
   decodePreflightQuestion,
+  deviceReportFromProto,
   deviceReportToProto,
   encodePreflightAnswer,
   encodePreflightQuestion,
@@ -61,7 +71,9 @@ export interface Preflight {
   /** Fetches the result of any node's check of itself. Never rejects. */
   nodeCheck(node: NodeName, options: { readonly isFresh: boolean }): Promise<NodeCheckAnswer>;
   /** Asks the nodes that are online and run resources. Never rejects. */
-  readonly findDevices: (names: readonly string[]) => Promise<readonly DeviceReport[]>;
+  readonly findDevices: (question: NodeQuestion) => Promise<readonly DeviceReport[]>;
+  /** Asks all nodes that run resources about these devices and their other disks. Never rejects. */
+  inventories(names: readonly string[]): Promise<readonly NodeInventory[]>;
   /** Answers a request from another policy-engine. */
   answer(payload: Uint8Array): Promise<Uint8Array>;
 }
@@ -89,9 +101,11 @@ export interface PreflightParts {
   readonly log: Logger;
 }
 
-const ALL = { nodeCheck: false, cached: false, devices: [] };
+const ALL = { nodeCheck: false, cached: false, devices: [], resources: [], inventory: [] };
 /** A change waits for these answers. */
 const DEVICES_TIMEOUT_MS = 3_000;
+/** The readings that have begun at the deadline take a few more seconds. */
+const INVENTORY_TIMEOUT_MS = INVENTORY_MS + 8_000;
 const CLOCK_TIMEOUT_MS = 2_000;
 /**
  * The number of times a node's clock is sampled. The sample with the shortest round trip is used.
@@ -211,23 +225,49 @@ export function createPreflight(parts: PreflightParts): Preflight {
     return decodePreflightAnswer(await bus.request(subject, payload, timeoutMs));
   }
 
-  async function ownDevices(names: readonly string[]): Promise<DeviceReport> {
+  async function ownDevices({ devices, resources }: NodeQuestion): Promise<DeviceReport> {
     const starter = createProcessStarter(log);
     try {
-      const found = absentDevices(createInspector(starter.run, DEVICES_TIMEOUT_MS), names);
-      return { node: config.node, missing: await withinLimit(found, DEVICES_TIMEOUT_MS) };
+      const inspector = createInspector(starter.run, DEVICES_TIMEOUT_MS);
+      const found = Promise.all([
+        absentDevices(inspector, devices),
+        findBootStarts(inspector, resources, { run: starter.run }),
+      ]);
+      const [missing, bootStarts] = await withinLimit(found, DEVICES_TIMEOUT_MS);
+      return { node: config.node, missing, bootStarts };
     } finally {
       starter.close();
     }
   }
 
-  async function missingOn(
+  async function devicesOn(node: NodeName, asked: NodeQuestion): Promise<DeviceReport | null> {
+    if (node === config.node) return ownDevices(asked);
+    const [devices, resources] = [[...asked.devices], asked.resources.map(bootSubjectToProto)];
+    const answer = await ask(
+      node,
+      { ...ALL, facts: false, devices, resources },
+      DEVICES_TIMEOUT_MS,
+    );
+    return answer.devices ? deviceReportFromProto(answer.devices) : null;
+  }
+
+  async function ownInventory(names: readonly string[]): Promise<DiskInventory> {
+    const starter = createProcessStarter(log);
+    try {
+      return await withinLimit(diskInventory(starter.run, names), INVENTORY_TIMEOUT_MS);
+    } finally {
+      starter.close();
+    }
+  }
+
+  async function inventoryOf(
     node: NodeName,
     names: readonly string[],
-  ): Promise<DeviceReport["missing"]> {
-    if (node === config.node) return (await ownDevices(names)).missing;
-    const question = { ...ALL, facts: false, devices: [...names] };
-    return (await ask(node, question, DEVICES_TIMEOUT_MS)).devices?.missing ?? null;
+  ): Promise<DiskInventory | null> {
+    if (node === config.node) return ownInventory(names);
+    if (!engine.replica.view.members.some((member) => member.node === node)) return null;
+    const question = { ...ALL, facts: false, inventory: [...names] };
+    return readInventory((await ask(node, question, INVENTORY_TIMEOUT_MS)).inventory ?? "");
   }
 
   function silenceOf(node: NodeName): string {
@@ -271,21 +311,42 @@ export function createPreflight(parts: PreflightParts): Preflight {
       });
       return { cluster: config.cluster, nodes, rows };
     },
-    async findDevices(names) {
-      if (names.length === 0 || names.length > DEVICES_MAX) return [];
+    async findDevices(question) {
+      const longest = Math.max(question.devices.length, question.resources.length);
+      if (longest === 0 || longest > DEVICES_MAX) return [];
       const online = engine.replica.view.members.map(({ node }) => node).toSorted();
       const workers = online.filter((node) => !nodeNeed(node).isWitness);
-      const missing = workers.map((node) => missingOn(node, names).catch(() => null));
-      return Promise.all(workers.map(async (node, at) => ({ node, missing: await missing[at]! })));
+      return Promise.all(
+        workers.map(async (node) => {
+          const report = await devicesOn(node, question).catch(() => null);
+          return { missing: null, ...report, node };
+        }),
+      );
+    },
+    inventories(names) {
+      const workers = members().filter((node) => !nodeNeed(node).isWitness);
+      return Promise.all(
+        workers.map(async (node) => {
+          return { node, inventory: await inventoryOf(node, names).catch(() => null) };
+        }),
+      );
     },
     async answer(payload) {
       const question = decodePreflightQuestion(payload);
       const { facts: isAsked, nodeCheck: isNodeCheck, cached, devices: names } = question;
+      const resources = question.resources.map(bootSubjectFromProto);
       const gathered = (): Promise<NodeFacts> =>
         isNodeCheck ? parts.nodeChecks.facts({ isFresh: !cached }) : ownFacts();
       const facts = isAsked ? JSON.stringify(await gathered()) : undefined;
-      const devices = names.length === 0 ? null : deviceReportToProto(await ownDevices(names));
-      return encodePreflightAnswer({ wallMs: clock.wallMs(), facts, isNodeCheck, devices });
+      const isChange = names.length + resources.length > 0;
+      const report = isChange ? await ownDevices({ devices: names, resources }) : null;
+      const devices = report && deviceReportToProto(report);
+      const inventory =
+        question.inventory.length === 0
+          ? undefined
+          : JSON.stringify(await ownInventory(question.inventory));
+      const wallMs = clock.wallMs();
+      return encodePreflightAnswer({ wallMs, facts, isNodeCheck, devices, inventory });
     },
   };
 }
