@@ -446,7 +446,8 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
       await quorate("resource clear server1");
     };
     await whileWriting("larger LUN", async () => {
-      await quorate(`resource move server1 ${first}`).catch(() => undefined);
+      // Until its first start, the copy is no newer than the original
+      for (const node of [second!, ...outdated]) await quorate(`resource ban server1 ${node}`);
       await whileStopped(1, async () => {
         await on(
           first,
@@ -457,6 +458,7 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
       });
       await healthy();
       expect(await mountsOf(6)).toEqual([`${first}:/san/2`]);
+      await quorate("resource clear server1");
       for (const node of [second!, ...outdated]) {
         await moveTo(node);
         expect([first, second]).toContain(await holder(1));
