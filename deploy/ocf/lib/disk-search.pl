@@ -106,7 +106,8 @@ sub uuid_on {
     my $path = $disk->{path};
     # blkid reads through the cache, and takes a dead disk for a blank one.
     my ($code, $text) = $run->(read_command($path));
-    return 'none' if is_empty($disk) || ($code && $text =~ /No medium found/);
+    # A container that may not open a device cannot mount it either.
+    return 'none' if is_empty($disk) || ($code && $text =~ /No medium found|not permitted/);
     return undef if ($code // 1) != 0 || $text eq '';
     $run->('dd', "if=$path", qw(iflag=nocache count=0 status=none))
         if !is_visible({ device => $disk->{number} // '', source => $path });

@@ -17,7 +17,7 @@ BEGIN {
 my $FULL = 65;
 my ($PAUSE_MS_MIN, $PAUSE_MS_MAX) = (40, 1_000);
 # The guard waits long for a hanging disk, because each attempt would leave a process behind.
-my ($CHECK_MS, $MEASURE_MS) = (2_000, 3_600_000);
+my ($CHECK_MS, $MEASURE_MS, $LAST_MS) = (2_000, 3_600_000, 300);
 my ($TERM_MS, $REPORT_MS) = (10_000, 10_000);
 my $REPORT_ATTEMPTS_MAX = 86_400;
 # Writes fail a little before nothing is left. This is a share of the floor.
@@ -54,9 +54,11 @@ sub begin {
     my ($user) = proc_text("$server->{task}/status") =~ /^Uid:\s+\d+\s+(\d+)/m;
     while (1) {
         my $is_last = $is_ending || !is_alive($server);
-        my @supplies = $is_last ? () : supplies_of($MEASURE_MS, $user // 0, @directories);
-        my $pause_ms = guard_supplies($server, @supplies);
-        report('refused') if $has_logged_refusal->() || grep { is_read_only($_) } @directories;
+        my @supplies = supplies_of($is_last ? $LAST_MS : $MEASURE_MS, $user // 0, @directories);
+        my $pause_ms = $is_last ? 0 : guard_supplies($server, @supplies);
+        # Berkeley DB reports a full disk, but the writes of file data fail silently.
+        report('refused') if grep({ is_exhausted($_) } @supplies) || $has_logged_refusal->()
+            || grep { is_read_only($_) } @directories;
         return 0 if $is_last;
         pause_ms($pause_ms) if !$is_ending;
     }
@@ -71,12 +73,15 @@ sub guard_supplies {
         $best{$what} = most($best{$what} // 0, $free);
         my $limit = limit_of($supply, $best{$what});
         stop_server($server, $what, $free < $limit / 2) if $free < $limit;
-        # Berkeley DB reports a full disk, but the writes of file data fail silently.
-        report('refused') if $free <= $supply->{floor} * $EXHAUSTED_SHARE;
         next if $limit == 0;
         $pause_ms = least($pause_ms, ($free - $limit) / $supply->{per_ms});
     }
     return most($pause_ms, $PAUSE_MS_MIN);
+}
+
+sub is_exhausted {
+    my ($supply) = @_;
+    return $supply->{free} <= $supply->{floor} * $EXHAUSTED_SHARE;
 }
 
 # After SIGTERM the server completes the requests that it has begun, which may take more space.
@@ -98,6 +103,7 @@ sub report {
     $reporter{$fault} = fork() // return;
     return if $reporter{$fault} > 0;
     $0 = 'storage-report';
+    close_log(); # it may be on the server's disk, which the next stop unmounts
     detach();
     $SIG{TERM} = 'DEFAULT';
     for (1 .. $REPORT_ATTEMPTS_MAX) {

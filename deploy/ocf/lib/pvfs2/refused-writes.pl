@@ -6,20 +6,26 @@ my ($O_WRONLY, $SEEK_CUR, $SEEK_END) = (1, 1, 2);
 my $READ_BYTES = 1_048_576;
 my $REFUSAL = qr/SYNC failed|failed to perform \w+ write/;
 
+my $log;
+
 # Returns a sub that tells whether the log has reported a refused write since its last call.
 sub follow_log {
     my ($path) = @_;
-    my $file = open_log($path);
-    sysseek($file, 0, $SEEK_END) if $file;
+    $log = open_log($path);
+    sysseek($log, 0, $SEEK_END) if $log;
     return sub {
-        my $is_refused = $file && has_refusal($file);
+        my $is_refused = $log && has_refusal($log);
         # Until it reopens a rotated log, the server writes to the renamed file.
         my ($inode, $bytes) = (stat $path)[1, 7];
         return $is_refused if !$bytes;
-        return $is_refused if $file && (stat $file)[1] == $inode && $bytes >= sysseek($file, 0, $SEEK_CUR);
-        $file = open_log($path) // return $is_refused;
-        return has_refusal($file) || $is_refused;
+        return $is_refused if $log && (stat $log)[1] == $inode && $bytes >= sysseek($log, 0, $SEEK_CUR);
+        $log = open_log($path) // return $is_refused;
+        return has_refusal($log) || $is_refused;
     };
+}
+
+sub close_log {
+    undef $log;
 }
 
 sub open_log {

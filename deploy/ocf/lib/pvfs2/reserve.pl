@@ -13,18 +13,20 @@ my $INODES_MAX = 16_384;
 my ($BYTES_PER_MS, $INODES_PER_MS) = (2 * $MIB, 10);
 # ext4 reports these blocks as free, but refuses them even to root. Source: ext4(5), resv_clusters.
 my ($KEPT_SHARE, $KEPT_BLOCKS_MAX) = (1 / 50, 4_096);
+my $EXT_MAGIC = 'ef53'; # statfs(2)
 
 # Returns the supplies of the directories that can be measured, for a server that runs as $user.
 sub supplies_of {
     my ($limit_ms, $user, @directories) = @_;
     return if !@directories;
-    my (undef, $text) = run_program($limit_ms, 'stat', '-f', '-c', '%S %b %f %a %c %d %n', '--', @directories);
-    return map { supplies_in($user, split / /, $_, 7) } $text =~ /^((?:\d+ ){6}.+)/mg;
+    my (undef, $text) = run_program($limit_ms, 'stat', '-f', '-c', '%S %b %f %a %c %d %t %n', '--', @directories);
+    return map { supplies_in($user, split / /, $_, 8) } $text =~ /^((?:\w+ ){7}.+)/mg;
 }
 
 sub supplies_in {
-    my ($user, $block_bytes, $blocks, $free_blocks, $user_blocks, $inodes, $free_inodes, $directory) = @_;
-    my $root_blocks = $free_blocks - least($blocks * $KEPT_SHARE, $KEPT_BLOCKS_MAX);
+    my ($user, $block_bytes, $blocks, $free_blocks, $user_blocks, $inodes, $free_inodes, $type, $directory) = @_;
+    # Elsewhere, as on btrfs, the blocks that are free but not available are not root's either.
+    my $root_blocks = $type eq $EXT_MAGIC ? $free_blocks - least($blocks * $KEPT_SHARE, $KEPT_BLOCKS_MAX) : 0;
     my $bytes = $blocks * $block_bytes;
     my $chosen_mib = $ENV{OCF_RESKEY_reserve_mb} // '';
     my $reserve = $chosen_mib ne '' ? $chosen_mib * $MIB : most(

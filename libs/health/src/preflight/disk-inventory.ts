@@ -26,6 +26,8 @@ export interface DiskComparison {
   /** What those nodes read on the device. Null if none can read it. */
   readonly content: Fact<"devices">["content"];
   readonly readers: readonly string[];
+  /** Describes the device as the first of them sees it. A copy has the same name and UUID. */
+  readonly description: string;
   /** The devices besides `device` that have the recorded UUID, on any node. */
   readonly others: readonly { readonly node: string; readonly device: string }[];
 }
@@ -60,6 +62,7 @@ export function compareInventories(
     differences: isDifferent ? found.map(({ node, device }) => `${node}: ${diskText(device)}`) : [],
     content: read[0]?.device.content ?? null,
     readers: read.map(({ node }) => node),
+    description: read.map(({ node, device }) => `On ${node} that is ${diskText(device)}.`)[0] ?? "",
     others: searched.flatMap(({ node, device, all }) =>
       all
         .filter((other) => other.content?.id === recordedUuid && !isSameDisk(other, device))

@@ -89,6 +89,7 @@ test("the UUID that the nodes see is accepted, with the losses and the silent no
       disks: [{ resource: "fs1", uuid: "new", recordedUuid: "old-fs1" }],
       lines: [
         "fs1 is to use /dev/sdb (UUID new, as seen on a, b).",
+        "  On a that is /dev/sdb, ext4 new, naa.1, 512 bytes.",
         "  The recorded disk has the UUID old-fs1.",
         "  Everything written to the recorded disk that this one lacks is LOST.",
         "s1 is to use the storage space that it finds, or to create one.",

@@ -128,6 +128,7 @@ function judgeDisk(
     differences = [],
     content = null,
     readers = [],
+    description = "",
     others = [],
   } = need === undefined ? {} : compareInventories(nodes, need, recordedUuid);
   if (differences.length > 0) {
@@ -145,6 +146,7 @@ function judgeDisk(
     ([id, { disk }]) => id !== resource && uuid !== recordedUuid && uuidOf(disk) === uuid,
   );
   const details = [
+    ...(description === "" ? [] : [description]),
     uuid === recordedUuid
       ? "It has the recorded UUID, and may be an older copy."
       : `The recorded disk has the UUID ${recordedUuid}.`,

@@ -13,7 +13,7 @@ export function addAcknowledgeCommand(pvfs2: Command, cli: Cli): void {
 
 async function acknowledge(cli: Cli, resource: string): Promise<number> {
   const client = await cli.client();
-  await retryStale(async () => {
+  const fault = await retryStale(async () => {
     const { version: expected = 0, text = "" } = (await client.getDocument(STORAGE_DOCUMENT)) ?? {};
     const servers = [...storageFaults(text).keys()];
     if (!servers.includes(resource)) {
@@ -26,7 +26,13 @@ async function acknowledge(cli: Cli, resource: string): Promise<number> {
       text: withAcknowledgedFault(text, resource),
       by: cli.environment.user,
     });
+    return storageFaults(text).get(resource);
   });
-  cli.printText(`Acknowledged the disk fault of ${resource}`);
+  cli.printText(
+    fault === "full"
+      ? `Acknowledged that the disk of ${resource} was full`
+      : `Acknowledged that the disk of ${resource} has refused writes.\n` +
+          "Unless you have checked its files, follow docs/recipes/pvfs2.md#run-fsck",
+  );
   return EXIT.ok;
 }
