@@ -42,6 +42,7 @@ function bench(cib: Cib) {
         fenceAgents: [],
         fenceSecrets: [],
         wrongTools: [],
+        bootStarts: [],
         nfsServers: [],
         lustreTargets: [],
         guests: [],
