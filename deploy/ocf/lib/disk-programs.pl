@@ -5,6 +5,8 @@
 # make a simultaneous mount or fsck fail. So it is tried only if a program keeps the disk open.
 use strict;
 
+our $OCF_ERR_GENERIC;
+
 # A program that only identifies the disk, as udev and mount do, has closed it by then.
 my $SETTLE_MS = 100;
 my $CLAIM_MS = 1_000;
@@ -23,6 +25,11 @@ sub refuse_disk_programs {
         finish($code, "$disk->{source} is in use by $names: wait until that has ended, "
             . 'then run `quorate resource cleanup ' . base_name() . '`');
     }
+}
+
+# Call after fsck or mount has failed. Both refuse a claimed disk, so a start needs no search before.
+sub blame_disk_programs {
+    refuse_disk_programs($OCF_ERR_GENERIC, 0, configured_disk());
 }
 
 # Returns the processes that have the disk open, if it is claimed by neither a mount nor a stack

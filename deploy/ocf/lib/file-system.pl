@@ -197,7 +197,7 @@ sub start {
     my $directory = mount_point() // finish($OCF_ERR_CONFIGURED, 'directory leads to /');
     my @mounts = mounted_at($directory);
     return adopt($mounts[-1]) if @mounts;
-    refuse_used_disk($directory);
+    refuse_mounted_disk($directory);
     my ($below) = grep { is_within($_->{directory}, $directory) } read_mounts();
     finish($OCF_ERR_GENERIC, "a mount on $directory would hide the one on $below->{directory}")
         if defined $below;
@@ -209,12 +209,11 @@ sub start {
     return $OCF_SUCCESS;
 }
 
-# Fails a start if something else on this node uses the disk.
-sub refuse_used_disk {
+# Fails a start if the disk is mounted on another directory of this node.
+sub refuse_mounted_disk {
     my ($directory) = @_;
-    my ($until_ms, @disks) = (uptime_ms() + left_ms(), recorded_disk(), configured_disk());
-    refuse_foreign_directories($OCF_ERR_GENERIC, $directory, $until_ms, @disks);
-    refuse_disk_programs($OCF_ERR_GENERIC, $until_ms, @disks);
+    refuse_foreign_directories($OCF_ERR_GENERIC, $directory, uptime_ms() + left_ms(),
+        recorded_disk(), configured_disk());
     # Without a record, the stop after a failed start has no reason to touch the disk.
     forget_mount() if !grep { is_held($_) || mounted_at($_->{directory}) } recorded_disk();
 }
@@ -365,7 +364,7 @@ sub is_recurring {
 # Fails the action if the disk has outlived its mount point. No stop follows a probe that says
 # "not running", so another node would mount the disk.
 sub confirm_stopped {
-    my ($directory) = @_;
+    my ($directory, $was_mounted) = @_;
     # A recurring monitor has failed either way, so waiting would only delay the recovery.
     # A look must answer quickly, and a probe that waits follows its finding.
     my $until_ms = is_recurring() || is_look() ? 0 : uptime_ms() + left_ms();
@@ -380,7 +379,8 @@ sub confirm_stopped {
     }
     refuse_foreign_directories(held_code(), $directory, $until_ms, recorded_disk(), $disk // ());
     wait_for_unrecorded($disk, $until_ms) if defined $disk;
-    refuse_disk_programs(held_code(), $until_ms, $disk // ());
+    # The release of a disk that was just unmounted has shown that no program holds it.
+    refuse_disk_programs(held_code(), $until_ms, $disk // ()) if !$was_mounted;
     record_stopped($disk && $disk->{source});
 }
 
@@ -607,6 +607,7 @@ sub check_disk {
     my @type = $fstype eq '' ? () : ('-t', $fstype);
     my ($code, $text) = in_time("device $device", 'fsck', @type, '-p', $device);
     log_line("fsck: $text") if $code != 0;
+    blame_disk_programs() if $code >= $FSCK_FAILED;
     finish($OCF_ERR_GENERIC, "fsck cannot repair $device: exit code $code")
         if $code >= $FSCK_FAILED;
 }
@@ -623,6 +624,7 @@ sub mount_device {
     });
     finish($OCF_ERR_INSTALLED, "mount point $directory cannot be made") if $code == $NO_DIRECTORY;
     if ($code != 0) {
+        blame_disk_programs();
         $text =~ s/\s+/ /g;
         finish(is_supported($fstype) ? $OCF_ERR_GENERIC : $OCF_ERR_INSTALLED,
             "$device cannot be mounted on $directory: $text");

@@ -295,14 +295,14 @@ describe.runIf(canCompareAgents).concurrent("the default monitor", () => {
 });
 
 async function expectInUse(call: Node["call"], reason: string): Promise<void> {
-  // Each action but the look first waits for the disk to become free
+  // A probe and a stop first wait for the disk to become free
   const results = await Promise.all([
     call("monitor", LOOK),
     call("monitor"),
     call("start"),
     call("stop"),
   ]);
-  expect(results).toEqual(
+  expect(results.map((result) => result.replace("uuid=U; ", ""))).toEqual(
     [202, 1, 1, 201].map((code) => expect.stringContaining(`${code}; ${reason}`)),
   );
 }
