@@ -102,6 +102,7 @@ sub compare_disk {
     # Another device can still be our disk: a second path to it, or a path that has died.
     my $mounted = tag_of($mount->{source}, 'UUID') // return undef;
     return 'ours' if is_btrfs_member($wanted, $mounted);
+    return 'unknown' if length $mounted && uuid_word($mounted) eq manager_says('quorate_disk_own');
     my $configured = tag_of($device, 'UUID') // return is_blank($device) ? 'foreign' : undef;
     return $mounted eq $configured ? 'unknown' : 'foreign';
 }

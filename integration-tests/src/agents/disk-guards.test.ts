@@ -218,12 +218,25 @@ describe.runIf(canCompareAgents).each(AGENT_PROVIDERS)("ocf:%s:Filesystem", (pro
   check("another disk on the directory is neither reported nor unmounted", async (node) => {
     const { call, shell } = node;
     const mountOther = "mount -o loop other mnt";
-    await shell(`truncate -s 8M other; mkfs.ext4 -q other; ${mountOther}`);
-    expect([await call("monitor"), await call("stop")]).toEqual(["7", "0"]);
-    await shell("umount mnt");
+    await shell("truncate -s 8M other; mkfs.ext4 -q other");
+    await call("monitor");
+    for (const mount of [mountOther, "mount -t tmpfs none mnt"]) {
+      await shell(mount);
+      expect([await call("monitor"), await call("stop")]).toEqual(["7", "0"]);
+      await shell("umount mnt");
+    }
     await call("start");
     await shell(mountOther);
     expect(await call("monitor", RECURRING)).toMatch(/^1; uuid=U; .* is mounted over /);
+  });
+
+  check("an unrecorded mount is stopped although its link has changed", async (node) => {
+    const { call, shell, uuid } = node;
+    await shell("mount disk mnt; truncate -s 8M other; mkfs.ext4 -q other");
+    const moved = { device: "/run/other", CRM_meta_quorate_disk_own: uuid };
+    expect(await call("monitor", moved)).not.toMatch(/^7/);
+    expect(await call("stop", moved)).toBe("0");
+    await shell("! mountpoint mnt");
   });
 
   check("a monitor fails after a short read", async ({ call, shell }) => {

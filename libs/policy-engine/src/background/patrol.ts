@@ -22,6 +22,7 @@ import {
   strayCopyFinding,
 } from "../problems/stray-copies.ts";
 import { meansCopy, showsCopy } from "../resource-state/looks.ts";
+import { ownDiskOf } from "../resource-state/disk-terms.ts";
 import { PatrolSchedule, type PatrolTurn, ROUND_MS } from "./patrol-schedule.ts";
 import { PatrolWatches, type WatchAppearances } from "./patrol-watches.ts";
 import type { TaskContext } from "./task-context.ts";
@@ -136,7 +137,8 @@ export class Patrol {
       this.#probeCount += 1;
       const probe = probes.get(turn.resource)!;
       const transitionKey = `${this.#probeCount}:0:${probe.targetRc}:patrol`;
-      const operation = { ...probe, transitionKey, meta: { ...probe.meta, [LOOK_META]: "patrol" } };
+      const meta = { ...probe.meta, ...ownDiskOf(engine.replica, probe), [LOOK_META]: "patrol" };
+      const operation = { ...probe, transitionKey, meta };
       const begun = { turn, operation, sinceMs: nowMs, requests: 0 };
       this.#running.add(begun);
       this.#ask(begun);

@@ -6,6 +6,7 @@ import { DISK_RECORDS_LEVEL } from "@quorate/core";
 import {
   DISK_MINIMUM_META,
   DISK_NUMBER_META,
+  DISK_OWN_META,
   DISK_REQUIRED_META,
   type Operation,
   grantedDisk,
@@ -39,6 +40,13 @@ export function requiring(disk: string): Operation["meta"] {
 export function minimumFor(replica: Replica, subject: Subject, disk: string): Operation["meta"] {
   const minimum = numberOf(recordOf(replica, subject), uuidOf(disk));
   return minimum === undefined ? {} : { [DISK_MINIMUM_META]: String(minimum) };
+}
+
+/** Returns the meta attribute that lets the agent ignore the mounts of other file systems. */
+export function ownDiskOf(replica: Replica, subject: Subject): Operation["meta"] {
+  const record = bindingRecord(replica, subject);
+  // After a disable, a start may get another file system
+  return record === undefined || record.wasDisabled ? {} : { [DISK_OWN_META]: uuidOf(record.disk) };
 }
 
 /** Call when the operation is sent: the number is that of the entry which has its grant. */

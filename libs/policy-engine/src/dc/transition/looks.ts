@@ -22,6 +22,7 @@ import { type Replica, holderAt } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import { type OperationAction, isOperation, operationOf } from "../../io/action-to-operation.ts";
 import type { DcEffect, LookCall, LookSet } from "../../io/effects.ts";
+import { ownDiskOf } from "../../resource-state/disk-terms.ts";
 import { type Place, placeKey, placesOf } from "../../snapshot/facts.ts";
 import { REQUEST_TIMEOUT_MS } from "./executor-link.ts";
 import { type Episode, Episodes } from "./look-episodes.ts";
@@ -248,7 +249,8 @@ export class Looks {
     const action = holderAt(this.#options.replica, call) === undefined ? call.probe : call.monitor;
     if (action === undefined) return null;
     const name = { transition: this.#count + 1, session: `look-${this.#session}` };
-    const question = { call, operation: operationOf(action, name), askedAtMs: nowMs };
+    const meta = { ...action.meta, ...ownDiskOf(this.#options.replica, { ...action, ...call }) };
+    const question = { call, operation: operationOf({ ...action, meta }, name), askedAtMs: nowMs };
     const open = this.#questions.get(key);
     if (open !== undefined && isSameCall(open.operation, question.operation)) return open;
     this.#count += 1;

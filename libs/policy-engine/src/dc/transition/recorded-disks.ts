@@ -2,12 +2,17 @@
  * Keeps a resource on its file system: tells each start and probe which one its agent must find.
  * Source: docs/internals/disks.md.
  */
-import { DISK_OWN_META, type Operation, isProbe, isRecheck } from "@quorate/executor";
+import { type Operation, isProbe, isRecheck } from "@quorate/executor";
 import { readDiskUse, usesDisk, uuidOf } from "@quorate/ocf";
 import { type Replica, configuredId } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
-import { bindingRecord, minimumFor, requiring } from "../../resource-state/disk-terms.ts";
+import {
+  bindingRecord,
+  minimumFor,
+  ownDiskOf,
+  requiring,
+} from "../../resource-state/disk-terms.ts";
 import type { DiskSurveys } from "./disk-surveys.ts";
 
 export interface RecordContext {
@@ -63,7 +68,7 @@ function termsOf(action: OperationAction, replica: Replica): Operation["meta"] {
   const record = bindingRecord(replica, action);
   if (record === undefined) return {};
   const { disk, wasDisabled = false } = record;
-  const own = wasDisabled ? {} : { [DISK_OWN_META]: uuidOf(disk) };
+  const own = ownDiskOf(replica, action);
   if (!isProbe(action)) return own;
   const wasUnwatched =
     isRecheck(action) && replica.notes.rechecks.primitives.has(configuredId(action.resource));
