@@ -82,7 +82,8 @@ function drawQuietEpisode(dice: Dice, { top, device }: Server, nodes: number): r
 }
 
 function drawServer(dice: Dice, prefix: string, number: number): Server {
-  const isCopy = number === 2 && dice.percent(40);
+  // Without a WWID, `uuid_is_shared` allows two mounts by design
+  const isCopy = number === 2 && dice.percent(40) && prefix === "lun";
   const device = isCopy ? `${prefix}0${COPY}` : `${prefix}${number}`;
   const parameters = { device, ...(isCopy ? { uuid_is_shared: "true" } : {}) };
   const id = `fs${number}`;

@@ -52,6 +52,8 @@ export class SiteLuns {
   }
 
   link(device: string, node: NodeName, lun: string): void {
+    // Nothing keeps a declared copy off a disk without a WWID
+    if (device.endsWith(COPY) && wwidOf(this.#named(lun)) === null) return;
     this.#links.set(`${device} ${node}`, this.#named(lun).name);
   }
 
