@@ -93,7 +93,7 @@ function readModule(file, projectDir) {
         });
     } else if (node.type === "ExportNamedDeclaration" && node.declaration === null) {
       // The compiler emits `export {}` for modules with private declarations; it exports nothing
-    } else if ("declaration" in node || "id" in node) {
+    } else if ("declaration" in node || "id" in node || node.type === "VariableDeclaration") {
       const declaration = node.declaration ?? node;
       const name = declaration.id?.name ?? declaration.declarations[0].id.name;
       const bare = code
