@@ -263,6 +263,28 @@ describe.runIf(canCompareAgents).each(AGENT_PROVIDERS)("ocf:%s:Filesystem", (pro
   });
 });
 
+describe.runIf(canCompareAgents).concurrent("the guard, with a link that has changed", () => {
+  const MOUNT = "mount disk mnt; truncate -s 8M other; mkfs.ext4 -q other";
+  const MOVED = { device: "/run/other" };
+
+  test("stops a mount that it has never seen, also without the cluster's UUID", () =>
+    onNode("heartbeat", async ({ call, shell }) => {
+      await shell(MOUNT);
+      expect(await call("monitor", MOVED)).toMatch(/^1; .* mounted instead of \/run\/other/);
+      expect(await call("stop", MOVED)).toBe("0");
+      await shell("! mountpoint mnt");
+    }));
+
+  test("does not believe an agent that overlooks the mount", () =>
+    onNode("heartbeat", async ({ shell, uuid }) => {
+      await shell(`${MOUNT}; printf '#!/bin/sh\\nexit 7\\n' >absent; chmod +x absent`);
+      const parameters = `device=/run/other directory=/run/mnt CRM_meta_quorate_disk_own=${uuid}`;
+      const variables = parameters.replaceAll(/\S+/g, "OCF_RESKEY_$&");
+      const guard = `${variables} ${OCF}/lib/file-system-guard monitor /run/absent`;
+      expect(await shell(`${guard} 2>&1 || echo $?`)).toMatch(/does not find it\n1\n$/);
+    }));
+});
+
 describe.runIf(canCompareAgents).concurrent("the default monitor", () => {
   const RUNNING = "0; uuid=U; number: 0";
   const NOTES = "cat resource-agents/storage-notes/fs 2>/dev/null || :";

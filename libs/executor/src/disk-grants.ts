@@ -14,7 +14,7 @@ export const NO_DISK = "none";
 export const DISK_REQUIRED_META = "quorate_disk_required";
 /** On a start or probe: the agent refuses a file system with a lower number, or with none. */
 export const DISK_MINIMUM_META = "quorate_disk_minimum";
-/** On any call but a recurring one: no start can get another UUID, so mounts of others do not matter. */
+/** On a one-off call or a look: the only UUID that a start can get. The agent ignores others. */
 export const DISK_OWN_META = "quorate_disk_own";
 /** On a start: the number that the agent writes to the file system. */
 export const DISK_NUMBER_META = "quorate_disk_number";

@@ -31,6 +31,30 @@ test("a failover passes over a node on which the device is another disk", () => 
   expect(JSON.stringify(conditions())).toContain("refuses the other disk");
 });
 
+test("probes, stops, looks and the patrol get the UUID, except after a disable", () => {
+  const { world, run } = server("lun0");
+  const workload = world.workload!;
+  const begin = workload.beginAgent.bind(workload);
+  const calls = new Set<string>();
+  workload.beginAgent = (node, operation) => {
+    const { resource, task, intervalMs, meta, transitionKey } = operation;
+    const kind = /look|patrol/.exec(transitionKey)?.[0] ?? task;
+    if (resource === "a" && intervalMs === 0) calls.add(`${kind} ${meta["quorate_disk_own"]}`);
+    return begin(node, operation);
+  };
+  run(15_000, "cleanup a");
+  run(5_000, "standby n1");
+  run(30_000, "unstandby n1", "standby n3");
+  expect(calls).toEqual(
+    new Set(["monitor lun0", "stop lun0", "look lun0", "start lun0", "patrol lun0"]),
+  );
+  run(3_000, "disable a");
+  calls.clear();
+  run(1_000, "enable a");
+  expect(calls).toContain("monitor undefined");
+  expect(calls).not.toContain("monitor lun0");
+});
+
 test.each(["standby", "loss"])("no older copy is used after the %s of the node", (cause) => {
   const { world, run, on, refusals } = movedToLargerDisk();
   run(15_000, "change-dc");
