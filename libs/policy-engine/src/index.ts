@@ -214,3 +214,10 @@ export { Housekeeping } from "./io/housekeeping.ts";
 export { RecoveryWait } from "./background/recovery-wait.ts";
 export type { BootAnswer } from "./io/packet.ts";
 export { PlugRecorder } from "./device-checks/plug-recorder.ts";
+export { PROBE_INTERVAL_MS, SILENCE_MS } from "./io/network-ports.ts";
+export type {
+  NetworkPorts,
+  NetworkReading,
+  NetworkRequest,
+  WatchedAddress,
+} from "./io/network-ports.ts";

@@ -1,6 +1,7 @@
 /** The periodic tasks that run beside the policy loop and write to the log as its clients. */
 import type { Finding } from "@quorate/health";
 import type { Housekeeping } from "../io/housekeeping.ts";
+import type { NetworkPorts } from "../io/network-ports.ts";
 import { AccessWatch } from "./access-watch.ts";
 import { AgentReader } from "./agent-reader.ts";
 import { type AlarmPorts, AlarmWatch } from "./alarm-watch.ts";
@@ -33,6 +34,8 @@ export interface BackgroundPorts {
   readonly deviceChecks: DeviceCheckPorts;
   readonly patrol: PatrolPorts;
   readonly networkFile: NetworkFilePorts;
+  /** If absent, this node's attachment to the networks of its clients is unknown. */
+  readonly networks?: NetworkPorts;
   /** If absent, this node shares no SSH host keys. */
   readonly hostKeys?: HostKeyPorts;
   /** If absent, this node sends no crash reports. */
