@@ -81,10 +81,15 @@ sub find_place {
     return \%place;
 }
 
-# Returns the route with the longest matching prefix. On a tie the last wins, as in Debian's agent.
 sub find_route {
     my ($address, $bits, $index) = @_;
     my $routes = read_routes($address) // failed('the routes of this machine cannot be read');
+    return best_route($routes, $address, $bits, $index);
+}
+
+# Returns the route with the longest matching prefix. On a tie the last wins, as in Debian's agent.
+sub best_route {
+    my ($routes, $address, $bits, $index) = @_;
     my $best;
     for my $route (@$routes) {
         next if !is_candidate($route, $address) || $index && $route->{index} != $index;

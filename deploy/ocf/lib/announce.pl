@@ -58,10 +58,11 @@ sub announce {
     return $trouble;
 }
 
-# Builds both an ARP request and a reply, because some systems accept only one of them.
+# Builds both an ARP request and a reply, because some systems accept only one of them. Closing a
+# packet socket takes milliseconds, so a caller with many addresses passes its own.
 sub prepare_arp {
-    my ($card, $address, $mac) = @_;
-    socket(my $socket, $AF_PACKET, $SOCK_DGRAM, 0) or die "no packet can be sent: $!\n";
+    my ($card, $address, $mac, $socket) = @_;
+    $socket or socket($socket, $AF_PACKET, $SOCK_DGRAM, 0) or die "no packet can be sent: $!\n";
     my $head = pack('n n C C', $card->{type}, $ETH_P_IP, length $mac, 4);
     my @packets = map {
         my ($operation, $target) = @$_;
@@ -71,11 +72,12 @@ sub prepare_arp {
 }
 
 # Builds a struct sockaddr_ll. The kernel needs at least 8 address bytes, and accepts InfiniBand's
-# 20.
+# 20. The default is an ARP broadcast.
 sub link_layer_address {
-    my ($card) = @_;
-    my $to = $card->{broadcast};
-    my $head = pack('S n l S C C', $AF_PACKET, $ETH_P_ARP, $card->{index}, 0, 0, length $to);
+    my ($card, $to, $protocol) = @_;
+    $to //= $card->{broadcast};
+    $protocol //= $ETH_P_ARP;
+    my $head = pack('S n l S C C', $AF_PACKET, $protocol, $card->{index}, 0, 0, length $to);
     return $head . $to . "\0" x (length $to < 8 ? 8 - length $to : 0);
 }
 
@@ -90,7 +92,7 @@ sub prepare_advertisement {
         or die "it cannot be used on this machine: $!\n";
     my $flags = $OVERRIDE | (is_router($card) ? $ROUTER : 0);
     my $packet = pack('C C n C x3 a16', $ADVERTISEMENT, 0, 0, $flags, $address);
-    $packet .= link_address_option($mac);
+    $packet .= link_address_option($TARGET_LINK_ADDRESS, $mac);
     return { socket => $socket, to => internet_address($card, $ALL_NODES), packets => [$packet] };
 }
 
@@ -111,9 +113,9 @@ sub is_router {
 # Builds the link-layer address option, whose length is in units of 8 bytes. InfiniBand addresses
 # are padded with leading zeros (RFC 4391, 9.3).
 sub link_address_option {
-    my ($to) = @_;
+    my ($type, $to) = @_;
     my $value = "\0" x (-(2 + length $to) % 8) . $to;
-    return pack('C C', $TARGET_LINK_ADDRESS, (2 + length $value) / 8) . $value;
+    return pack('C C', $type, (2 + length $value) / 8) . $value;
 }
 
 sub pause {

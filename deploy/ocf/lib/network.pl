@@ -26,7 +26,7 @@ my $IFNAMSIZ = 16;
 my ($IFA_ADDRESS, $IFA_LOCAL, $IFA_LABEL, $IFA_BROADCAST, $IFA_CACHEINFO, $IFA_FLAGS)
     = (1, 2, 3, 4, 6, 8);
 my ($IFAL_ADDRESS, $IFAL_LABEL) = (1, 2);
-my ($RTA_DST, $RTA_OIF, $RTA_GATEWAY, $RTA_PREFSRC) = (1, 4, 5, 7);
+my ($RTA_DST, $RTA_OIF, $RTA_GATEWAY, $RTA_PREFSRC, $RTA_MULTIPATH) = (1, 4, 5, 7, 9);
 my ($IFF_UP, $IFF_LOOPBACK, $IFF_NOARP, $IFF_LOWER_UP) = (0x1, 0x8, 0x80, 0x10000);
 my $FOREVER = 0xffff_ffff;
 my $EAGAIN = 11;
@@ -140,27 +140,47 @@ sub set_address_label {
     return request($RTM_DELADDRLABEL, 0, $body);
 }
 
-# Returns the routes in the same address family as $like.
+# Returns the routes in the same address family as $like. With $is_wanted, only those it accepts.
 sub read_routes {
-    my ($like) = @_;
+    my ($like, $is_wanted) = @_;
     my $answers = request($RTM_GETROUTE, $NLM_F_DUMP, pack('C x11', family($like))) // return undef;
     my @found;
     for my $answer (@$answers) {
-        my ($family, $bits, $table, $scope, $type) = unpack('C C x2 C x C C', $answer);
+        my ($family, $bits, $table, $protocol, $scope, $type, $flags)
+            = unpack('C C x2 C C C C L', $answer);
         next if $family != family($like);
         my $attribute = read_attributes(substr($answer, 12));
-        push @found, {
+        my $route = {
             network => $attribute->{$RTA_DST} // "\0" x length $like,
             bits => $bits,
             table => $table,
+            protocol => $protocol,
             scope => $scope,
             type => $type,
+            flags => $flags,
             index => defined $attribute->{$RTA_OIF} ? unpack('L', $attribute->{$RTA_OIF}) : 0,
             gateway => $attribute->{$RTA_GATEWAY},
+            multipath => $attribute->{$RTA_MULTIPATH},
             source => $attribute->{$RTA_PREFSRC},
         };
+        push @found, $route if !$is_wanted || $is_wanted->($route);
     }
     return \@found;
+}
+
+# Returns the next hops of a route that have a gateway, each with gateway, index and flags.
+sub hops_of {
+    my ($route) = @_;
+    my @hops = ($route);
+    my $text = $route->{multipath} // '';
+    while (length $text >= 8) {
+        my ($size, $flags, $index) = unpack('S C x l', $text);
+        last if $size < 8 || $size > length $text;
+        my $gateway = read_attributes(substr($text, 8, $size - 8))->{$RTA_GATEWAY};
+        push @hops, { gateway => $gateway, index => $index, flags => $flags };
+        $text = substr($text, $size);
+    }
+    return grep { defined $_->{gateway} } @hops;
 }
 
 sub family {

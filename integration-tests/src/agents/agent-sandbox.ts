@@ -21,6 +21,8 @@ export interface AgentSandbox {
   readonly start: Run;
   /** Runs a shell script in the sandbox, in /run, and returns its output. Throws if it fails. */
   shell(script: string): Promise<string>;
+  /** The command prefix that enters only the sandbox's network namespace. */
+  readonly inNetwork: readonly string[];
   remove(): Promise<void>;
 }
 
@@ -59,7 +61,8 @@ export async function startAgentSandbox(): Promise<AgentSandbox> {
   await Promise.race([once(holder.stdout, "data"), ended]);
   if (holder.exitCode !== null)
     throw new Error("cannot create the namespaces for an agent sandbox");
-  const inside = ["--target", String(firstChild(holder.pid!)), "--net", "--mount", "--pid", "--"];
+  const target = ["--target", String(firstChild(holder.pid!))];
+  const inside = [...target, "--net", "--mount", "--pid", "--"];
 
   const run: AgentSandbox["run"] = (command, environment = {}) => {
     const args = [...inside, ...command];
@@ -68,6 +71,7 @@ export async function startAgentSandbox(): Promise<AgentSandbox> {
   };
   return {
     run,
+    inNetwork: ["nsenter", ...target, "--net", "--"],
     start: ({ command, args, ...options }) =>
       starter.run({ ...options, command: "nsenter", args: [...inside, command, ...args] }),
     async shell(script) {

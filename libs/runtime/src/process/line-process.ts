@@ -15,6 +15,7 @@ export interface LineProcess {
   send(line: string): void;
   /** Closes the child's input, and no longer waits for the child. It is not killed. */
   close(): void;
+  kill(): void;
 }
 
 const ERROR_LENGTH_MAX = 2_000;
@@ -44,5 +45,6 @@ export function startLineProcess(options: LineProcessOptions): LineProcess {
       child.stdin.end();
       child.unref();
     },
+    kill: () => child.kill(),
   };
 }

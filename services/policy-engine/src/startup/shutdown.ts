@@ -8,6 +8,7 @@ const STOP_STEPS = [
   "local listener",
   "control listeners",
   "background tasks",
+  "network watch",
   "node checks",
   "replication checks",
   "rolling ports", // before the wait ends, so that its end is not reported as a failure

@@ -28,6 +28,7 @@ import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import { createDiskWatch } from "../store/disk-watch.ts";
 import { probeWrite } from "../store/probe-write.ts";
 import { crashReportPorts } from "../netconsole/crash-report-ports.ts";
+import { createNetworkWatch } from "../networks/network-watch.ts";
 import { configNotes } from "../node/config-notices-for-status.ts";
 import { createPauseNotes } from "../node/pause-tolerance-advice.ts";
 import { watchPacemaker } from "../node/pacemaker-watch.ts";
@@ -85,6 +86,8 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
     pacemaker: pacemaker(),
     closedAddress,
   });
+  const networks = createNetworkWatch({ timers: systemTimers(clock), log });
+  shutdown.on("network watch", () => networks.close());
   const tasks = new BackgroundTasks(
     {
       node,
@@ -106,6 +109,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
       },
       patrol: parts.patrol,
       networkFile: networkFile(options),
+      networks,
       hostKeys: hostKeyFiles(options),
       checkReplication: (onDone) => void parts.checkCopies().then(onDone),
       rolling: rollingPorts(options, parts, engine),
