@@ -230,7 +230,13 @@ export {
   primitivesNamed,
   resourcesNamedBy,
 } from "./constraints/constraint-parts.ts";
-export { follows, isSingle, relationsOf, topIdOf } from "./constraints/resource-relations.ts";
+export {
+  follows,
+  isSingle,
+  partition,
+  relationsOf,
+  topIdOf,
+} from "./constraints/resource-relations.ts";
 export type { Partition } from "./constraints/resource-relations.ts";
 export { dependenciesOf, orderKind, ordersIn, ordersOf } from "./constraints/orders.ts";
 export type { Dependency, DependencySide, Order } from "./constraints/orders.ts";

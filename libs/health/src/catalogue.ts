@@ -539,6 +539,35 @@ export const OF_CLUSTER = {
     causes: ["fencing/lost", "fencing/replaced", "miswired/lost"],
     legacy: "none",
   },
+  unreachable: {
+    severity: "critical",
+    about: "a service runs on a node that is detached from the network of its address",
+    summary: "Clients cannot reach {services}: {cause}",
+    remedy:
+      "Check the cables and the switch. A service moves once a node that can run it is better",
+    legacy: "none",
+  },
+  "detached/node": {
+    about: "a node is detached from the network of a floating address",
+    summary: "{cause}, so services with an address there avoid it",
+    remedy: "Check the cable, the switch port and the network settings",
+    accept: "possible",
+    causes: ["unreachable"],
+    legacy: "none",
+  },
+  "detached/silent": {
+    summary:
+      "{nodes} get no answer from each other on {network}. Without a router, nothing shows which one the clients can reach",
+    remedy: "Check their switch ports. A route through a gateway in that network lets them decide",
+    accept: "possible",
+    legacy: "none",
+  },
+  "detached/router": {
+    summary: "The router of {network} answers no node, so only clients in that network are served",
+    remedy: "Check the router and its switch port",
+    accept: "possible",
+    legacy: "none",
+  },
   "resource-lost": {
     severity: "critical",
     about: "a resource was lost with its node while it was unmanaged or in maintenance",

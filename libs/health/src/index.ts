@@ -97,7 +97,7 @@ export type {
   PreflightNeeds,
   ResourceNeed,
 } from "./preflight/resource-needs.ts";
-export { isInNetwork, isSameAddress } from "./preflight/network.ts";
+export { addressKey, createsNoInterface, isInNetwork, isSameAddress } from "./preflight/network.ts";
 export type { Network } from "./preflight/network.ts";
 export type { ClockReading, FenceCheckResult, NodeReport } from "./preflight/preflight-input.ts";
 export {

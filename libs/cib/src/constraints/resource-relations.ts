@@ -183,7 +183,8 @@ function setsRestartType({ attributes, children }: XmlElement): boolean {
   );
 }
 
-function partition(links: readonly (readonly ResourceId[])[]): Partition {
+/** Joins the resources of each link into one set. */
+export function partition(links: readonly (readonly ResourceId[])[]): Partition {
   const sets = new Map<ResourceId, ResourceId[]>();
   for (const link of links) {
     const parts = new Set(Array.from(new Set(link), (id) => sets.get(id) ?? [id]));

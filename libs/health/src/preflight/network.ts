@@ -5,6 +5,11 @@ export interface Network {
   readonly prefix: number;
 }
 
+/** A resource of any other agent may be a VLAN, a bridge or a tunnel. */
+export function createsNoInterface(type: string): boolean {
+  return /^(?:IPaddr2?|IPv6addr|Filesystem|LVM(?:-activate)?|drbd)$/.test(type);
+}
+
 export function isSameAddress(one: string, other: string): boolean {
   return isInNetwork(one, { address: other, prefix: 128 });
 }

@@ -150,7 +150,9 @@ function prefixOf(mask: string): number {
 }
 
 /** Maps each primitive to the primitives that a group or a constraint puts directly before it. */
-export function predecessorsIn({ root }: Cib): ReadonlyMap<string, readonly string[]> {
+export function predecessorsIn({
+  root,
+}: Pick<Cib, "root">): ReadonlyMap<string, readonly string[]> {
   const configuration = child(root, "configuration") ?? root;
   const section = (name: string): readonly XmlElement[] => {
     const element = child(configuration, name);

@@ -1,10 +1,7 @@
 /** Recognises a complaint about a network interface that an earlier resource may create. */
 import { readFile } from "node:fs/promises";
 import type { Cib } from "@quorate/cib";
-import { predecessorsIn, preflightNeeds } from "@quorate/health";
-
-/** Any other resource may be a VLAN, a bridge or a tunnel. */
-const CREATES_NO_INTERFACE = /^(?:IPaddr2?|IPv6addr|Filesystem|LVM(?:-activate)?|drbd)$/;
+import { createsNoInterface, predecessorsIn, preflightNeeds } from "@quorate/health";
 
 /** Returns the interface and the nearest resource that may create it, or null. */
 export async function awaitsInterface(
@@ -18,7 +15,7 @@ export async function awaitsInterface(
   const before = predecessorsIn(cib);
   const earlier = new Set(before.get(resource));
   for (const creator of earlier) {
-    if (!CREATES_NO_INTERFACE.test(agents.get(creator)?.type ?? "")) return { name, creator };
+    if (!createsNoInterface(agents.get(creator)?.type ?? "")) return { name, creator };
     for (const id of before.get(creator) ?? []) earlier.add(id);
   }
   return null;

@@ -5,6 +5,7 @@ import type { NetworkPorts } from "../io/network-ports.ts";
 import { AccessWatch } from "./access-watch.ts";
 import { AgentReader } from "./agent-reader.ts";
 import { type AlarmPorts, AlarmWatch } from "./alarm-watch.ts";
+import { AttachmentWatch } from "./attachment-watch.ts";
 import { AttributeWriter } from "./attribute-writer.ts";
 import { type CrashReportPorts, CrashReportSender } from "./crash-report-sender.ts";
 import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
@@ -52,6 +53,7 @@ const TICK_MS = 1_000;
 
 export class BackgroundTasks {
   readonly alarms: AlarmWatch;
+  readonly attachment: AttachmentWatch;
   readonly attributes: AttributeWriter;
   readonly problems: ProblemReporter;
   readonly readiness: ReadinessWatch;
@@ -67,6 +69,10 @@ export class BackgroundTasks {
     this.stalls = () => writeProbe.addTo(ports.alarms.stalls());
     this.alarms = new AlarmWatch(context, { ...ports.alarms, stalls: this.stalls });
     this.attributes = new AttributeWriter(context);
+    this.attachment = new AttachmentWatch(context, this.attributes, {
+      ...(ports.networks ?? { watch: () => {}, announce: () => {} }),
+      checkReplication: ports.checkReplication,
+    });
     this.readiness = new ReadinessWatch(context, ports.evaluateReadiness ?? (() => {}));
     this.recipients = new RecipientCoverage(context, this.attributes);
     const executor = new ExecutorRestartWatch(context);
@@ -107,7 +113,7 @@ export class BackgroundTasks {
         for (const task of tasks) task.tick();
       }),
       ports.housekeeping.add(() => {
-        for (const task of [network, ...hostKeys, rolling, nodeTasks]) task.tick();
+        for (const task of [network, ...hostKeys, rolling, nodeTasks, this.attachment]) task.tick();
       }),
     ];
   }
@@ -115,6 +121,7 @@ export class BackgroundTasks {
   stop(): void {
     for (const cancel of this.#cancelTimers) cancel();
     this.#patrol.stop();
+    this.attachment.stop();
     this.attributes.stop();
   }
 }

@@ -14,7 +14,7 @@ import { assumptionsOf, planTransition } from "../planning/plan-transition.ts";
 import { assumingLost } from "../snapshot/scheduler-input.ts";
 import { cycleObstacles, downObstacles } from "./down-resources.ts";
 import { type FailoverBudget, failoverBudget, longestPathMs } from "./failover-budget.ts";
-import { type Lack, drilledLacks } from "./machine-faults.ts";
+import { type Lack, attachmentLacks, drilledLacks } from "./machine-faults.ts";
 import { MoveEvidence } from "./move-evidence.ts";
 import { type Loss, type LossOutcome, type Outage, simulateLoss } from "./node-loss.ts";
 import { OutageExplainer } from "./outage-causes.ts";
@@ -68,6 +68,7 @@ export class LossSimulator {
     this.lacks = [
       ...lacksThatApply(input.lacks ?? [], before, (id) => isOn(cib, id, "node-checks")),
       ...lacksThatApply(drilledLacks(input.drills, before), before, () => true),
+      ...lacksThatApply(attachmentLacks(cib, online, nowMs), before, () => true),
     ];
     const isExpected = (id: ResourceId): boolean => isOn(cib, id, "expect-failover");
     this.down = downObstacles({ cib, nowMs, decision, placements: before, isExpected });

@@ -28,8 +28,8 @@ export interface NetworkReading {
   /** An address of this node in the network that is not a floating one. */
   readonly ownAddress: string | null;
   /**
-   * `absent`: the interface has a carrier or is gone, and the network that it had is gone too.
-   * `no-carrier` includes an interface that was switched off after it had been up.
+   * `no-carrier`: the interface is switched on, and has none. `absent`: it is gone, or was switched
+   * off after it had been up, or has a carrier but no longer the network.
    */
   readonly link: "up" | "no-carrier" | "absent";
   /** `none`: no route has a gateway in this network. Unless the link is up, nobody answers. */

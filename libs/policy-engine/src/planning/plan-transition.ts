@@ -1,7 +1,7 @@
 /**
  * The planner: the one entry point for the question "what would the cluster do?". Pure.
  *
- *     facts ─▶ scheduler ⇄ placement rules ─▶ graph rules ─▶ hold back ─▶ plan
+ *     facts ─▶ scheduler ⇄ placement rules ⇄ trials ─▶ graph rules ─▶ hold back ─▶ plan
  *
  * Source: docs/architecture.md, "The planner".
  */
@@ -26,9 +26,11 @@ import { orderUsersFirst } from "./graph/user-orderings.ts";
 import { heldProbes, postponedResources, withHeldBlocked } from "./held-summary.ts";
 import { planLooks } from "./plan-looks.ts";
 import { FACT_RULES, GRAPH_RULES, PLACEMENT_RULES } from "./rules/all-rules.ts";
+import { trialsOfAttachment } from "./rules/attached-nodes.ts";
 import { CYCLING } from "./rules/placement-cycles.ts";
 import type { Draft, Restriction, Ruling, Snapshot } from "./rules/rule.ts";
 import { assumeCopies } from "./rules/uncertain-copies.ts";
+import { runTrials } from "./run-trials.ts";
 
 export interface Plan extends Decision {
   /** The actions that the interlock would refuse, and that the graph therefore lacks. */
@@ -65,11 +67,17 @@ export function planTransition(
   const run = (more: readonly Amendment[]): Decision =>
     schedule(cib, nowMs, ranked, { ...options, amendments: [...amendments, ...more], assumed });
 
-  let draft = firstDraft(snapshot, run([]));
-  // Each repetition restricts at least one more copy, and only a stricter rule supersedes one
-  for (let next = restrict(draft); next !== null; next = restrict(draft))
-    draft = draftOf(draft, next, run(next));
-  return planOf(draft);
+  function place(tried: readonly Amendment[]): Draft {
+    let draft = firstDraft(snapshot, run(tried));
+    // Each repetition restricts at least one more copy, and only a stricter rule supersedes one
+    for (let next = restrict(draft); next !== null; next = restrict(draft))
+      draft = draftOf(draft, next, run([...tried, ...next]));
+    return draft;
+  }
+
+  const draft = place([]);
+  const trials = trialsOfAttachment(draft, { allowsReturn: options.ignoresStickiness === true });
+  return planOf(runTrials(draft, trials, place));
 }
 
 /** Whatever reads the state from the planner's input must give these to the scheduler. */

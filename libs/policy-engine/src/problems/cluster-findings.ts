@@ -47,6 +47,7 @@ import { isLatestEvent, lagMsOf, unsettledPowerOns } from "../fence-state/power-
 import { quarantineGap } from "../fence-state/quarantined-plugs.ts";
 import { recordedCopies } from "../resource-state/recorded-copies.ts";
 import { witnessesIn } from "../node-state/witnesses.ts";
+import { attachmentFindings } from "./attachment-findings.ts";
 
 /** After the repair of a miswired plug, the halted drill raises an alert only if it is forgotten. */
 const RESUME_MS = 600_000;
@@ -85,6 +86,7 @@ export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Find
     ...ofCopies,
     ...ofStorage,
     ...ofLost,
+    ...attachmentFindings(replica),
     ...haltFindings(replica),
   ];
 }

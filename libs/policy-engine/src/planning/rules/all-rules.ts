@@ -1,4 +1,5 @@
 /** The rules of the planner. Each is explained where it is defined. */
+import { bansWithoutLink } from "./absent-networks.ts";
 import { pinsWithoutProvider } from "./absent-providers.ts";
 import {
   awaitLostEnds,
@@ -64,6 +65,7 @@ export const PLACEMENT_RULES: readonly PlacementRule[] = [
   bansBesideUnseen,
   bansBesideFailed,
   bansBesideSplitGroups,
+  bansWithoutLink,
   pinsWithoutProvider,
   pinsUntilFollowed,
   avoidFailedTargets,

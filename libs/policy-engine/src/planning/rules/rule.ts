@@ -1,8 +1,8 @@
 /** The input and result types of the planner's rules. A rule never changes its input. */
 import type { Cib, XmlElement } from "@quorate/cib";
-import type { NodeName, WallMs } from "@quorate/core";
+import type { NodeName, ResourceId, WallMs } from "@quorate/core";
 import type { Refusal } from "@quorate/interlock";
-import type { Amendment, AssumedAttribute, Decision } from "@quorate/scheduler";
+import type { Amendment, AssumedAttribute, Decision, Placements } from "@quorate/scheduler";
 import type { Action, ActionId, Edge, Graph } from "@quorate/transition";
 import type { Indexed } from "../../resource-state/constrained-resources.ts";
 import type { Facts, Place } from "../../snapshot/facts.ts";
@@ -49,6 +49,14 @@ export interface Draft extends Snapshot {
 
 /** Returns restrictions for the next run of the scheduler. It may repeat those in force. */
 export type PlacementRule = (draft: Draft) => readonly Restriction[];
+
+/** Amendments that apply only if the whole plan then meets their goal, and stops nothing more. */
+export interface Trial {
+  readonly amendments: readonly Amendment[];
+  /** The top-level resources that it places. */
+  readonly resources: readonly ResourceId[];
+  readonly isMet: (decision: Decision, placements: Placements) => boolean;
+}
 
 /** Values that travel with an operation to its executor. */
 export interface Mark {

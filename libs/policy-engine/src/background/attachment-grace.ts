@@ -1,0 +1,68 @@
+/**
+ * Times, on this node's own clock, for how long it has been better attached than each other node.
+ * Source: docs/adr/0053-attachment.md.
+ */
+import type { MonotonicMs, NodeName } from "@quorate/core";
+import { SILENCE_MS } from "../io/network-ports.ts";
+import { RANK, type Segment } from "../resource-state/attachment.ts";
+
+/** The ports of a switch return one by one. */
+const COMMON_OUTAGE_GRACE_MS = 60_000;
+/** A link flaps if it has returned this often within this time. */
+const FLAPS = { count: 3, withinMs: 120_000 };
+
+/** The timers of one network. */
+export class AttachmentGrace {
+  readonly #node: NodeName;
+  /** When each node's present outage was first seen. */
+  readonly #outageSinceMs = new Map<NodeName, MonotonicMs>();
+  readonly #betterSinceMs = new Map<NodeName, MonotonicMs>();
+  /** The ends of this node's last outages, oldest first. */
+  #returnsMs: readonly MonotonicMs[] = [];
+
+  constructor(node: NodeName) {
+    this.#node = node;
+  }
+
+  /** True while a grace period runs or has ended. */
+  get isBetter(): boolean {
+    return this.#betterSinceMs.size > 0;
+  }
+
+  /** Call after every change. Without quorum the other nodes' reports may be outdated. */
+  update(segment: Segment, hasQuorum: boolean, nowMs: MonotonicMs): void {
+    const wasOut = this.#outageSinceMs.has(this.#node);
+    for (const node of new Set([...segment.ranks.keys(), ...this.#outageSinceMs.keys()])) {
+      if (!isOut(segment, node)) this.#outageSinceMs.delete(node);
+      else if (!this.#outageSinceMs.has(node)) this.#outageSinceMs.set(node, nowMs);
+    }
+    if (wasOut && !this.#outageSinceMs.has(this.#node))
+      this.#returnsMs = [...this.#returnsMs, nowMs].slice(-FLAPS.count);
+    const own = hasQuorum ? (segment.ranks.get(this.#node) ?? RANK.detached) : RANK.detached;
+    for (const node of new Set([...segment.ranks.keys(), ...this.#betterSinceMs.keys()])) {
+      if ((segment.ranks.get(node) ?? own) >= own) this.#betterSinceMs.delete(node);
+      else if (!this.#betterSinceMs.has(node)) this.#betterSinceMs.set(node, nowMs);
+    }
+  }
+
+  /** Returns the nodes whose grace period has ended, sorted. */
+  betterThan(graceMs: number, nowMs: MonotonicMs): readonly NodeName[] {
+    const lastReturnMs = this.#returnsMs.at(-1) ?? Number.NEGATIVE_INFINITY;
+    const flaps =
+      this.#returnsMs.length === FLAPS.count && lastReturnMs - this.#returnsMs[0]! < FLAPS.withinMs;
+    const steadyAtMs = lastReturnMs + COMMON_OUTAGE_GRACE_MS;
+    const ended = [...this.#betterSinceMs].filter(([node, sinceMs]) => {
+      // The report of a node that had no quorum arrives only after the return
+      const wasCommon = (this.#outageSinceMs.get(node) ?? sinceMs) <= lastReturnMs + SILENCE_MS;
+      return nowMs >= sinceMs + graceMs && (nowMs >= steadyAtMs || !(wasCommon || flaps));
+    });
+    return ended.map(([node]) => node).toSorted();
+  }
+}
+
+/** A silent router counts even while no node reaches it, since its return may be staggered too. */
+function isOut({ ranks, reports, answered }: Segment, node: NodeName): boolean {
+  const report = reports.get(node);
+  const lacksRouter = report?.state === "peers" && report.hasRouter && answered === "router";
+  return lacksRouter || ranks.get(node) === RANK.detached;
+}

@@ -1,0 +1,239 @@
+/**
+ * Watches the networks of the floating addresses on this node, and publishes its report. While
+ * nothing changes, a tick only compares a few values. Source: docs/adr/0053-attachment.md.
+ */
+import { type Cib, clusterValue, movesInForce } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import { isActiveOn, nodeState, transientAttributes } from "@quorate/replica";
+import type { NetworkPorts, NetworkReading } from "../io/network-ports.ts";
+import {
+  ATTACHMENT_ATTRIBUTE,
+  type AttachmentReport,
+  NO_REPORT,
+  type NetworkReport,
+  networkKey,
+  parseAttachmentReport,
+  stateOf,
+} from "../node-state/attachment-report.ts";
+import {
+  Attachments,
+  RANK,
+  type Segment,
+  attachmentGraceMs,
+} from "../resource-state/attachment.ts";
+import { type FloatingAddress, floatingAddresses } from "../resource-state/floating-addresses.ts";
+import { AddressAnnouncer } from "./address-announcer.ts";
+import { AttachmentGrace } from "./attachment-grace.ts";
+import type { AttributeWriter } from "./attribute-writer.ts";
+import type { CheckReplication } from "./replication-check.ts";
+import { SuccessorCheck } from "./successor-check.ts";
+import type { TaskContext } from "./task-context.ts";
+
+export interface AttachmentPorts extends NetworkPorts {
+  readonly checkReplication: CheckReplication;
+}
+
+/** From the worst to the best. A step up means that announcements may have been lost. */
+const PROGRESS = ["absent", "no-carrier", "silent", "unprobed", "peers", "router"] as const;
+const NO_REQUEST = JSON.stringify({ addresses: [], peers: [] });
+
+export class AttachmentWatch {
+  readonly #context: TaskContext;
+  readonly #attributes: AttributeWriter;
+  readonly #ports: AttachmentPorts;
+  readonly #announcer: AddressAnnouncer;
+  readonly #successor: SuccessorCheck;
+  #graces = new Map<string, AttachmentGrace>();
+  #requestText = NO_REQUEST;
+  /** Undefined until the first have arrived. The report of a previous process stands meanwhile. */
+  #readings: readonly NetworkReading[] | null | undefined;
+  /** The last report that this process has made, also without quorum. */
+  #report: AttachmentReport | null = null;
+  /** The inputs of the last update, or null if one is due. */
+  #seen: { readonly cib: Cib; readonly hasQuorum: boolean } | null = null;
+  /** The addresses whose network has returned, and whose failures here are not cleared yet. */
+  #returned = new Set<string>();
+  #isStopped = false;
+
+  constructor(context: TaskContext, attributes: AttributeWriter, ports: AttachmentPorts) {
+    this.#context = context;
+    this.#attributes = attributes;
+    this.#ports = ports;
+    this.#announcer = new AddressAnnouncer(context, ports.announce);
+    this.#successor = new SuccessorCheck(context, ports.checkReplication, () => {
+      this.#seen = null;
+    });
+  }
+
+  /**
+   * True while this node has no carrier to its clients. If any of their networks has a router, the
+   * others do not count: they may be a direct cable, whose carrier ends with the peer's power.
+   */
+  get hasLostCarrier(): boolean {
+    const known = (this.#report?.networks ?? []).filter(({ answered }) => answered !== null);
+    const routed = known.filter(({ answered }) => answered === "router");
+    return (routed.length > 0 ? routed : known).some(({ state }) => state === "no-carrier");
+  }
+
+  tick(): void {
+    if (this.#isStopped) return;
+    const { engine } = this.#context;
+    const { cib } = engine.replica;
+    const hasQuorum = engine.connectedQuorum && this.#isMember;
+    const isTiming = this.#graces.values().some(({ isBetter }) => isBetter);
+    if (this.#seen?.cib !== cib || this.#seen.hasQuorum !== hasQuorum || isTiming) {
+      this.#seen = { cib, hasQuorum };
+      this.#update(hasQuorum);
+    }
+    if (hasQuorum && engine.raftStatus.leader !== null) this.#announcer.tick();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    if (this.#requestText !== NO_REQUEST) this.#ports.watch({ addresses: [], peers: [] }, () => {});
+  }
+
+  /** False while the replica still describes this machine's previous boot. */
+  get #isMember(): boolean {
+    const { node, engine } = this.#context;
+    const record = engine.replica.nodes.get(node);
+    const bootId = engine.report?.bootId ?? record?.bootId;
+    return record?.condition === "member" && record.bootId === bootId;
+  }
+
+  #update(hasQuorum: boolean): void {
+    const { node, engine } = this.#context;
+    const { cib, view } = engine.replica;
+    const addresses = floatingAddresses(cib);
+    const stored = this.#isMember ? this.#attributes.get(node, ATTACHMENT_ATTRIBUTE) : null;
+    if (addresses.length === 0 && stored === null && this.#requestText === NO_REQUEST) return;
+    const members = [...new Set([node, ...view.members.map((one) => one.node)])];
+    const before = this.#report ?? parseAttachmentReport(stored);
+    const observed = { ...before, networks: this.#observedNetworks(before) };
+    const attachments = new Attachments(cib, members, new Map([[node, observed]]));
+    this.#announcer.update(addresses);
+    if (this.#readings !== undefined || addresses.length === 0) {
+      this.#noteReturns(attachments, before);
+      this.#report = addresses.length === 0 ? NO_REPORT : this.#nextReport(attachments, hasQuorum);
+      const value = addresses.length === 0 ? null : JSON.stringify(this.#report);
+      if (this.#isMember && value !== stored)
+        this.#attributes.set({ node, name: ATTACHMENT_ATTRIBUTE, value, dampenMs: 0 });
+      if (hasQuorum) this.#clearFailures();
+    }
+    this.#request(addresses, attachments);
+  }
+
+  #request(all: readonly FloatingAddress[], { reports }: Attachments): void {
+    const addresses = all.map(({ ip, nic, prefixLength }) => ({ ip, nic, prefixLength }));
+    const others = [...reports].filter(([node]) => node !== this.#context.node);
+    const own = others.flatMap(([, { networks }]) => networks ?? []);
+    const peers = [...new Set(own.flatMap(({ ownAddress }) => ownAddress ?? []))].toSorted();
+    const text = JSON.stringify({ addresses, peers });
+    if (text === this.#requestText) return;
+    this.#requestText = text;
+    if (addresses.length === 0) this.#readings = undefined;
+    this.#ports.watch({ addresses, peers }, (readings) => {
+      this.#readings = readings;
+      this.#seen = null;
+      this.tick();
+    });
+  }
+
+  #observedNetworks(before: AttachmentReport): AttachmentReport["networks"] {
+    if (this.#readings === undefined) return before.networks;
+    const networks = this.#readings?.map((reading): NetworkReport => {
+      const { network, nic, card, ownAddress } = reading;
+      const old = before.networks?.find((one) => networkKey(one) === networkKey(reading));
+      const link = { state: stateOf(reading), hasRouter: reading.router !== "none" };
+      const answered = old?.answered ?? null;
+      return { network, nic, card, ownAddress, ...link, answered, betterThan: [] };
+    });
+    return networks ?? null;
+  }
+
+  #nextReport(attachments: Attachments, hasQuorum: boolean): AttachmentReport {
+    const { node, engine, timers } = this.#context;
+    const nowMs = timers.nowMs();
+    const graceMs = attachmentGraceMs(clusterValue(engine.replica.cib, "pause-tolerance"));
+    const observed = attachments.reports.get(node)!;
+    const graces = new Map<string, AttachmentGrace>();
+    const networks = observed.networks?.map((own): NetworkReport => {
+      const segment = attachments.segments.find(({ reports }) => reports.get(node) === own);
+      if (segment === undefined) return own;
+      const grace = this.#graces.get(networkKey(own)) ?? new AttachmentGrace(node);
+      graces.set(networkKey(own), grace);
+      grace.update(segment, hasQuorum, nowMs);
+      return { ...own, answered: segment.answered, betterThan: grace.betterThan(graceMs, nowMs) };
+    });
+    this.#graces = graces;
+    const outlasted = new Set(networks?.flatMap(({ betterThan }) => betterThan));
+    this.#successor.update([...outlasted].toSorted());
+    const { behind } = this.#successor;
+    return {
+      networks: networks ?? null,
+      ...departures(engine.replica.cib, node, attachments),
+      behind,
+    };
+  }
+
+  #noteReturns({ segments }: Attachments, before: AttachmentReport): void {
+    if (before.networks === null) return;
+    for (const { reports, addresses } of segments) {
+      const own = reports.get(this.#context.node);
+      if (own === undefined || own === null) continue;
+      const old = before.networks.find((one) => networkKey(one) === networkKey(own));
+      const [was, is] = [PROGRESS.indexOf(old?.state ?? "absent"), PROGRESS.indexOf(own.state)];
+      if (is <= was || is < PROGRESS.indexOf("silent")) continue;
+      this.#announcer.onReturn(addresses);
+      if (was < PROGRESS.indexOf("silent")) for (const { id } of addresses) this.#returned.add(id);
+    }
+  }
+
+  /** An address fails without its network, which says nothing about the node once that is back. */
+  #clearFailures(): void {
+    const { node, engine, timers, submit, log } = this.#context;
+    const returned = this.#returned;
+    this.#returned = new Set();
+    for (const resource of returned) {
+      if (!hasFailedStartOrMonitor(engine.replica.cib, resource, node)) continue;
+      const by = "the return of its network";
+      submit({ kind: "cleanup", atMs: timers.wallMs(), resource, node, by }, (error) => {
+        if (error === null) return;
+        log.warn({ resource, why: error.message }, "cannot clear the failures of an address yet");
+        this.#returned.add(resource);
+      });
+    }
+  }
+}
+
+/** Updates the addresses that must not return by themselves, and the moves that cannot undo that. */
+function departures(
+  cib: Cib,
+  node: NodeName,
+  attachments: Attachments,
+): Pick<AttachmentReport, "left" | "oldMoves"> {
+  const before = attachments.reports.get(node)!;
+  const isDetached = (segment: Segment | undefined): boolean =>
+    (segment?.ranks.get(node) ?? RANK.attached) < RANK.attached;
+  if (before.left.length === 0 && !attachments.segments.some(isDetached))
+    return { left: [], oldMoves: [] };
+  const wasLeft = new Set(before.left);
+  const left = floatingAddresses(cib)
+    .filter((one) =>
+      isActiveOn(cib, one.id, node) ? isDetached(attachments.segmentOf(one)) : wasLeft.has(one.id),
+    )
+    .map(({ id }) => id);
+  const isLeaving = left.some((id) => !wasLeft.has(id));
+  const oldMoves = (left.length === 0 ? [] : movesInForce(cib.root))
+    .filter((move) => move.kind === "prefer" && move.node === node)
+    .map(({ id }) => id)
+    .filter((id) => isLeaving || before.oldMoves.includes(id));
+  return { left, oldMoves };
+}
+
+/** A failed stop leaves the address in doubt, which only a fencing or a person may resolve. */
+function hasFailedStartOrMonitor(cib: Cib, resource: string, node: NodeName): boolean {
+  const names = [...transientAttributes(nodeState(cib, node)!).keys()];
+  const counts = names.filter((name) => name.startsWith(`fail-count-${resource}#`));
+  return counts.length > 0 && !counts.some((name) => name.includes("#stop_"));
+}
