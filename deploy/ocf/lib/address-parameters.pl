@@ -27,8 +27,8 @@ sub parameters {
             . 'characters.'],
         ['check_link_status', 'boolean', 'false', 'fail without a link',
             'A start fails if the card has no carrier, and a monitor if it has none for '
-            . 'link_grace_period. Also set the meta attribute failure-timeout: without it, an '
-            . 'address that failed on all nodes, as when their switch restarts, stays stopped.'],
+            . 'link_grace_period. Quorate moves the address without this, and only if another '
+            . 'node has a link.'],
         ['link_grace_period', 'integer', 10, 'seconds that the link may be down',
             'With check_link_status: how long a monitor waits for the carrier, but at most until '
             . 'its timeout. Choose at least the pause-tolerance of the cluster.'],

@@ -3,7 +3,7 @@
  * that holds its IP address, file system and daemon. The layout follows
  * deploy/examples/pvfs2-ha.xml.
  */
-import { type XmlElement, makeElement, parseIntervalMs, serializeXml } from "@quorate/cib";
+import { type XmlElement, makeElement, serializeXml } from "@quorate/cib";
 import {
   type ClusterDescription,
   type DeviceDescription,
@@ -31,7 +31,7 @@ export function generateCib(description: ClusterDescription, pauseTolerance: str
       nodes.map((uname) => makeElement("node", { id: uname, uname, type: "member" })),
     ),
     makeElement("resources", {}, [
-      ...servers.map((server, at) => serverGroup(server, at, description, pauseTolerance)),
+      ...servers.map((server, at) => serverGroup(server, at, description)),
       ...devices.map((device) => fenceDevice(device, nodes)),
     ]),
     makeElement("constraints", {}, [
@@ -126,13 +126,12 @@ function serverGroup(
   server: ServerDescription,
   at: number,
   { fileSystem, fstype, port, notify }: ClusterDescription,
-  pauseTolerance: string,
 ): XmlElement {
   const { ip, device, mount } = server;
   const id = `server${at}`;
   const alarm = { firsthost: server.node, fsname: fileSystem, title: id };
   return makeElement("group", { id }, [
-    address(`${id}_address`, server, pauseTolerance),
+    address(`${id}_address`, server),
     // `san_check` never writes, so a full disk moves nothing
     agent(
       `${id}_fs`,
@@ -157,31 +156,13 @@ function serverGroup(
   ]);
 }
 
-const LINK_GRACE_SECONDS_MIN = 10;
-
-/**
- * Builds an address that fails over when its link is down for longer than the cluster tolerates a
- * pause. Its failures expire, so that it returns after a switch has restarted under all nodes.
- */
-function address(
-  id: string,
-  { ip, prefix }: ServerDescription,
-  pauseTolerance: string,
-): XmlElement {
-  const toleranceSeconds = Math.ceil(parseIntervalMs(pauseTolerance) / 1_000);
-  const graceSeconds = Math.max(LINK_GRACE_SECONDS_MIN, toleranceSeconds);
-  const parameters = {
-    ip,
-    cidr_netmask: prefix,
-    check_link_status: "true",
-    link_grace_period: String(graceSeconds),
-  };
+function address(id: string, { ip, prefix }: ServerDescription): XmlElement {
   const operations = {
     start: { timeout: "20s" },
     stop: { timeout: "20s" },
-    monitor: { timeout: `${graceSeconds + 10}s`, interval: "10s" },
+    monitor: { timeout: "20s", interval: "10s" },
   };
-  return agent(id, "IPaddr2", parameters, operations, { "failure-timeout": "30s" });
+  return agent(id, "IPaddr2", { ip, cidr_netmask: prefix }, operations);
 }
 
 function agent(
@@ -189,13 +170,11 @@ function agent(
   type: string,
   parameters: Readonly<Record<string, string>>,
   operations: Operations,
-  meta?: Readonly<Record<string, string>>,
 ): XmlElement {
   const ops = Object.entries(operations).map(([name, { timeout, interval = "0" }]) =>
     makeElement("op", { id: `${id}-${name}`, name, interval, timeout }),
   );
   return makeElement("primitive", { id, class: "ocf", provider: "quorate", type }, [
-    ...(meta === undefined ? [] : [pairs("meta_attributes", `${id}-meta`, meta)]),
     pairs("instance_attributes", `${id}-parameters`, parameters),
     makeElement("operations", {}, ops),
   ]);

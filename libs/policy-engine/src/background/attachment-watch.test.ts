@@ -1,5 +1,5 @@
 /** The watches of several nodes share one replica, and every plan is carried out at once. */
-import { type Cib, moveConstraint, parseCib } from "@quorate/cib";
+import { moveConstraint, parseCib } from "@quorate/cib";
 import type { Copy } from "@quorate/health";
 import {
   applyCommand,
@@ -123,7 +123,7 @@ function site(given: Site = {}) {
   }
 
   const watches = new Map(nodes.map((node) => [node, startWatch(node)]));
-  let planned: Cib | null = null;
+  let planned;
   function run(seconds: number, { plans = true } = {}): string {
     actions.length = 0;
     for (const endMs = clock.nowMs + seconds * 1000; clock.nowMs < endMs;) {
@@ -152,14 +152,14 @@ function site(given: Site = {}) {
     watches,
     announced,
     restart: (node: string) => watches.set(node, startWatch(node)),
-    plug(port: Port, names: string, net = "1"): void {
+    plug: (port: Port, names: string, net = "1"): void => {
       for (const node of names.split(" ")) ports.set(`${node} ${net}`, port);
     },
     where: (id = "vip") => nodes.filter((node) => isActiveOn(replica.cib, id, node)).join(),
     primary: () => nodes.filter((node) => isPromotedOn(replica.cib, "db", node)).join(),
     health: () =>
       attachmentFindings(replica).map(({ severity, summary }) => `${severity}: ${summary}`),
-    move(resource: string, node: string): void {
+    move: (resource: string, node: string): void => {
       const move = { resource, node, kind: "prefer", role: "Started", endMs: null } as const;
       replica.cib = withConstraint(moveConstraint(move))(replica.cib);
     },

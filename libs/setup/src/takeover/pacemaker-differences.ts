@@ -152,6 +152,7 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
   { id: "held-definition", text: "a resource is probed and demoted as it was started" },
   { id: "probes-after-maintenance", text: "resources are probed when their maintenance ends" },
   { id: "looks", text: "the other nodes are checked for a copy before each start or promotion" },
+  { id: "attachment", text: "a service leaves a node that has lost the network of its address" },
   { id: "old-failures", text: "a healthy probe ends the failures of an unmanaged period" },
   { id: "possible-copy", text: "a failed probe on a spare node does not stop the running copy" },
   { id: "rejected-definition", text: "a failed stop of what never ran blocks, and fences no node" },

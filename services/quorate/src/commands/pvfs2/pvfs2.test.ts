@@ -105,19 +105,11 @@ function placesOf(simulation: string): readonly string[] {
   return [...after.matchAll(/server\d_daemon\t.*Started (\S+)/g)].map(([, node]) => node ?? "");
 }
 
-test("generated monitors check the disk and the link, and link failures expire", async () => {
-  const { out } = await run("pvfs2", "generate", "--example");
-  write("cluster.yaml", out.replace("pauseTolerance: 3s", "pauseTolerance: 1min"));
+test("generated monitors check the disk, and leave the link to the cluster", async () => {
+  write("cluster.yaml", (await run("pvfs2", "generate", "--example")).out);
   await generateInto(".");
-  for (const text of [
-    'name="san_check" value="true"',
-    'name="check_link_status" value="true"',
-    'name="link_grace_period" value="60"',
-    'name="monitor" interval="10s" timeout="70s"',
-    'name="failure-timeout" value="30s"',
-  ]) {
-    expect(read("cib.xml").split(text).length - 1, text).toBe(4);
-  }
+  expect(read("cib.xml").split('name="san_check" value="true"')).toHaveLength(5);
+  expect(read("cib.xml")).not.toContain("check_link_status");
 });
 
 test("notify: true ends each group with PVFS2-notify", async () => {
