@@ -14,6 +14,17 @@ export interface DirectAlarm extends Pick<
   readonly remedy: string;
 }
 
+/** A notifier's report on a sink that it delivers to. */
+export interface SinkReach {
+  readonly sink: string;
+  /** True if the last attempt succeeded. */
+  readonly isReached: boolean;
+  /** How long the attempts have got no answer, or 0. */
+  readonly unreachedMs: number;
+  /** The sink's recipients that were reported as failing or unsubscribed. */
+  readonly failing: readonly string[];
+}
+
 export interface AlarmStatus {
   /** False while the node cannot write to the log, even before an alarm and shortly after it. */
   readonly canCommit: boolean;
@@ -21,6 +32,9 @@ export interface AlarmStatus {
   readonly alarms: readonly DirectAlarm[];
   /** The node that delivers committed events because the DC's notifier cannot, or null. */
   readonly substitute: NodeName | null;
+  /** The node that delivers to each sink that a node could not reach, whichever node is the DC. */
+  readonly deliverers: Readonly<Record<string, NodeName>>;
+  readonly featureLevel: number;
   /** The value of `pause-tolerance`. */
   readonly toleranceMs: number;
   /** How long the policy-engine has been running. */

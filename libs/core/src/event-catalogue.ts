@@ -975,11 +975,11 @@ export const EVENT_CATALOGUE = {
   "notifier.summary": {
     severity: "info",
     meaning:
-      "A digest of the events held back from a recipient during quiet hours, an event storm or a silence. It has the highest severity among them.",
+      "A digest of the events held back from a recipient during quiet hours, an event storm or a silence, or as repeats. It has the highest severity among them, unless a failure has ended.",
     facts: {
       sink: "as in `notifier.delivery-failing`",
       recipient: "the only recipient of this summary",
-      why: "`quiet hours`, `silence`, `limit` or `repeats`",
+      why: "`quiet hours`, `silence`, `limit`, `repeats`, `burst`, `failure repeated` or `failure ended`",
       count: "the number of events",
       from: "time of the first event",
       to: "time of the last event",

@@ -85,6 +85,8 @@ export const MANUAL_WORK_LEVEL = 9;
 export const DISK_LEVEL = 9;
 /** From this level on, probes show where a resource runs after its migration has failed. */
 export const FAILED_MIGRATION_LEVEL = 9;
+/** From this level on, every notifier takes over single sinks, and the summaries of failures. */
+export const HANDOVER_LEVEL = 10;
 /** From this level on, every executor answers looks (ADR 0052). */
 export const LOOK_LEVEL = 10;
 /** From this level on, a claim does not repeat a history that the log has (ADR 0006). */

@@ -91,6 +91,7 @@ export {
   MONITOR_FAILURE_LEVEL,
   OUTAGE_EVENTS_LEVEL,
   CAUSE_FIELDS_LEVEL,
+  HANDOVER_LEVEL,
   HEALTH_LEVEL,
   LEDGER_TRIM_LEVEL,
   INCREMENT_LEVEL,
@@ -141,7 +142,7 @@ export { SECRET_MASK, isSecretName, maskValue, parameterSecrets } from "./secret
 export type { ValueContext } from "./secrets.ts";
 export { CONSOLES_DOCUMENT, isConsoleUrl, parseConsoleUrls } from "./console-urls.ts";
 export { CANNOT_COMMIT, STABLE_UPTIME_MS } from "./alarm-status.ts";
-export type { AlarmStatus, DirectAlarm } from "./alarm-status.ts";
+export type { AlarmStatus, DirectAlarm, SinkReach } from "./alarm-status.ts";
 export {
   SINKS_DOCUMENT,
   isMaskedSink,

@@ -1186,6 +1186,14 @@ export const OF_NODE = {
     command: "quorate notify add /etc/quorate/quorate.yaml",
     accept: "possible",
   },
+  "recipient-failing": {
+    summary: "{node} cannot deliver alerts to {names}",
+    remedy: "For the reason, run: {command}",
+    command: "quorate notify list",
+    accept: "possible",
+    hasOwnEvents: true,
+    legacy: "none",
+  },
 } as const;
 
 /** The view of the node that answers. Not announced: events or direct alarms report the faults. */

@@ -1,6 +1,6 @@
 /**
- * Tracks whether this notifier is active. Only one notifier delivers committed events: that on the
- * DC's node, or its substitute.
+ * Tracks which recipients this notifier delivers committed events to. The notifier on the DC's node,
+ * or its substitute, has all of them except those that were handed over to another node.
  */
 import {
   type Log,
@@ -10,6 +10,7 @@ import {
   isQuorateError,
   reasonOf,
 } from "@quorate/core";
+import { type Share, shareOf } from "./delivery-share.ts";
 
 export interface ActivePorts {
   readonly timers: Timers;
@@ -18,8 +19,10 @@ export interface ActivePorts {
   readonly dc: (onAnswer: (failure: unknown, dc: NodeName | null) => void) => void;
   /** Queries whether a node is online. Answers false if the query fails. */
   readonly isOnline: (node: NodeName, onAnswer: (isOnline: boolean) => void) => void;
-  /** Starts or stops delivery. A failed change is retried at the next poll. */
-  readonly onChange: (isActive: boolean, onDone: (failure: unknown) => void) => void;
+  /** Returns the node that delivers to each sink that was handed over. */
+  readonly deliverers: () => Readonly<Record<string, NodeName>>;
+  /** Starts, changes or, with null, stops delivery. A failed change is retried at the next poll. */
+  readonly onChange: (share: Share | null, onDone: (failure: unknown) => void) => void;
   /** True while `onElection` is called for every new DC, so that a standby need not poll often. */
   readonly reportsElections?: () => boolean;
 }
@@ -36,11 +39,11 @@ const SILENCE_MS = 5_000;
 export class ActiveWatch {
   readonly #node: NodeName;
   readonly #ports: ActivePorts;
-  #isActive = false;
+  #share: Share | null = null;
   #lastReplyAtMs: MonotonicMs;
   #isClosed = false;
   #isAsking = false;
-  /** True if the last answer named another node as the DC. */
+  /** True if the last answer named another node as the DC, and no change is left to retry. */
   #isStandby = false;
   /** True if an election was reported after the last query was sent. */
   #hasMissedElection = false;
@@ -74,12 +77,12 @@ export class ActiveWatch {
       // This node cannot be the DC if its policy-engine is not running.
       const isGone = isQuorateError(failure) && failure.code === "QUORATE_DISCONNECTED";
       const isSilent = timers.nowMs() - this.#lastReplyAtMs > SILENCE_MS;
-      if (isGone || isSilent) return this.#set(false, "the policy-engine is not responding");
+      if (isGone || isSilent) return this.#set(null, "the policy-engine is not responding");
       this.#scheduleNextPoll();
     });
   }
 
-  /** Call when a DC was elected, or when reports of elections may have been lost. */
+  /** Call after an election or a hand-over, or when reports of elections may have been lost. */
   onElection(): void {
     this.#hasMissedElection = true;
     this.check();
@@ -94,20 +97,29 @@ export class ActiveWatch {
     const previousDc = this.#previousDc;
     this.#isStandby = dc !== null && dc !== this.#node;
     this.#previousDc = dc ?? previousDc;
-    const set = (): void =>
-      this.#set(dc === this.#node, dc === null ? "no DC is known" : `${dc} delivers`);
+    if (dc === null) return this.#set(null, "no DC is known");
+    const set = (): void => {
+      const roles = { isDefault: dc === this.#node, deliverers: this.#ports.deliverers() };
+      this.#set(shareOf(this.#node, roles), `${dc} delivers`);
+    };
     if (dc !== this.#node || previousDc === null || previousDc === this.#node) return set();
     const { isOnline, timers } = this.#ports;
     isOnline(previousDc, (online) => (online ? void timers.after(HAND_OVER_MS, set) : set()));
   }
 
-  #set(isActive: boolean, reason: string): void {
-    if (isActive === this.#isActive || this.#isClosed) return this.#scheduleNextPoll();
+  #set(share: Share | null, reason: string): void {
+    const isSame = JSON.stringify(share) === JSON.stringify(this.#share);
+    if (isSame || this.#isClosed) return this.#scheduleNextPoll();
     const { log, onChange } = this.#ports;
-    onChange(isActive, (failure) => {
+    onChange(share, (failure) => {
+      this.#isStandby &&= failure === null;
       if (failure === null) {
-        this.#isActive = isActive;
-        log.info({ active: isActive, reason }, isActive ? "delivering" : "not delivering");
+        this.#share = share;
+        const active = share !== null;
+        const sinks = share?.sinks.length
+          ? { [share.isDefault ? "except" : "only"]: share.sinks }
+          : {};
+        log.info({ active, reason, ...sinks }, active ? "delivering" : "not delivering");
       } else log.debug({ reason: reasonOf(failure) }, "could not start or stop delivery; retrying");
       this.#scheduleNextPoll();
     });
@@ -117,7 +129,8 @@ export class ActiveWatch {
     this.#isAsking = false;
     if (this.#isClosed) return;
     const isCurrent = !this.#hasMissedElection && this.#ports.reportsElections?.() === true;
-    const waitMs = isCurrent && this.#isStandby && !this.#isActive ? STANDBY_POLL_MS : POLL_MS;
+    const isIdle = this.#isStandby && this.#share === null;
+    const waitMs = isCurrent && isIdle ? STANDBY_POLL_MS : POLL_MS;
     this.#cancelNext = this.#ports.timers.after(waitMs, () => this.check());
   }
 }

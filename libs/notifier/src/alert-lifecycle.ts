@@ -79,12 +79,13 @@ const RESOLVES_ONLY_IN_INCIDENT: ReadonlySet<string> = new Set([
 
 /**
  * Alerts whose key omits the node, because a resource that fails on one node may recover on
- * another.
+ * another. Likewise, another node may be the one that reaches a recipient again.
  */
 const CLUSTER_WIDE: ReadonlySet<string> = new Set([
   "resource.failed",
   "transition.failed",
   "cluster.rolling-halted",
+  "notifier.delivery-failing",
 ]);
 
 /** The data field that distinguishes several alerts of the same type. */

@@ -492,7 +492,7 @@ test("delivers to each address of a sink separately; the sink's cursor follows t
 test("advances the cursors of removed recipients and aliases after ten minutes", () => {
   const routes: Route[] = [
     { ...MAIL, name: "ops", alias: "ops/ada@x" },
-    { ...MAIL, name: "hook" },
+    { ...MAIL, name: "hook", match: ["cib.*"] },
   ];
   const core = createDeliveryCore({ routes, limits: { ...LIMITS, failingAfterMs: 1e9 } });
   const names = ["ops", "ops/ada@x", "hook", "removed"];
@@ -504,8 +504,7 @@ test("advances the cursors of removed recipients and aliases after ten minutes",
   ];
   for (const follow of effects.filter(({ kind }) => kind === "follow")) {
     const { recipient, followId } = follow as Extract<DeliveryEffect, { kind: "follow" }>;
-    const type = recipient === "hook" ? "cib.changed" : "node.lost";
-    core.step({ kind: "event", recipient, followId, event: event(2, type) }, 1);
+    core.step({ kind: "event", recipient, followId, event: event(2) }, 1);
   }
   expect(core.nextWakeMs()).toBe(600_000);
   expect(core.step({ kind: "tick" }, 599_999)).toEqual([]);

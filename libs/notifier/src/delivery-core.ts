@@ -1,10 +1,11 @@
 /**
- * Delivers the events in the outbox to all recipients while this notifier is active, that is, on
- * the DC's node. Each recipient gets every event that matches its filters at least once and in
- * order. After another notifier takes over, events beyond the committed cursor are delivered again
+ * Delivers the events in the outbox to the recipients in this notifier's share: normally all of them
+ * on the DC's node, and none elsewhere. Each recipient gets every event that matches its filters at
+ * least once. After another notifier takes over, events beyond the committed cursor are sent again
  * with the same id. Source: decision "Events" and invariant 6.
  */
-import type { ClusterEvent, MonotonicMs, WallMs } from "@quorate/core";
+import type { ClusterEvent, MonotonicMs, SinkReach, WallMs } from "@quorate/core";
+import { ALL_SINKS, type Share, isInShare } from "./delivery-share.ts";
 import type { KeptCursor } from "./start-position.ts";
 import { DerivedCursors } from "./sink-and-orphan-outbox-cursors.ts";
 import { BEGINNING, type Position } from "./outbox-position.ts";
@@ -17,13 +18,24 @@ import {
 import type { Route } from "./routing.ts";
 import type { Silence } from "./silence.ts";
 import type { DeliveryOutcome } from "./sink.ts";
+import { bySink } from "./sink-reach.ts";
 
 export type DeliveryInput =
   /**
    * Starts delivery at the given cursors. A recipient without a cursor starts as described in
-   * start-position.ts.
+   * start-position.ts. If only the share changes, the recipients that stay in it keep their state.
    */
-  | { readonly kind: "activate"; readonly cursors: readonly KeptCursor[] }
+  | { readonly kind: "activate"; readonly cursors: readonly KeptCursor[]; readonly share?: Share }
+  /** `isMixed` is true while a notifier of the previous release may take over. */
+  | { readonly kind: "versions"; readonly isMixed: boolean }
+  /** The outcome of a heartbeat, which bypasses the queue. */
+  | {
+      readonly kind: "pinged";
+      readonly recipient: string;
+      readonly outcome: DeliveryOutcome;
+      readonly startedMs: MonotonicMs;
+      readonly isFailing: boolean;
+    }
   /**
    * Names the recipients that were already reported as failing, so that their recovery is reported
    * too.
@@ -100,7 +112,12 @@ export interface DeliveryCore {
   step(input: DeliveryInput, nowMs: MonotonicMs, wallMs?: WallMs): readonly DeliveryEffect[];
   /** Returns when the next `tick` is due, or null if no timer is pending. */
   nextWakeMs(): MonotonicMs | null;
+  /** True while this is the default notifier: that on the DC's node, or its substitute. */
   active(): boolean;
+  /** True while this notifier delivers to the recipient. */
+  delivers(recipient: string): boolean;
+  /** Reports how this node reaches the sinks that it delivers to. */
+  reach(nowMs: MonotonicMs): readonly SinkReach[];
   /**
    * Returns a recipient's read position in the outbox, or the beginning for an unknown recipient.
    */
@@ -114,6 +131,8 @@ export const DELIVERY_DEFAULTS: DeliveryLimits = {
   failingAfterMs: 60_000,
   deadLetterAfter: null,
   queueMax: 256,
+  // The outbox is trimmed to 20,000 events
+  lookAheadMax: 25_000,
   // If the notifier is killed, events delivered since the last commit are delivered again.
   commitIntervalMs: 50,
 };
@@ -130,6 +149,8 @@ export function createDeliveryCore(options: {
   const { limits } = options;
   let { routes } = options;
   let silences: readonly Silence[] = [];
+  let share = ALL_SINKS;
+  let isMixed = false;
   let isDraining = false;
   let isYielding = false;
   /** Wall-clock time minus monotonic time. */
@@ -149,13 +170,15 @@ export function createDeliveryCore(options: {
   ): Active {
     const known = new Map(cursors.map(({ recipient, position }) => [recipient, position]));
     const recipients = new Map(
-      routes.map((route) => {
-        const cursor = known.get(route.name) ?? BEGINNING;
-        const recipient =
-          present.get(route.name) ?? new Recipient({ route, limits, cursor, silences, nextId });
-        recipient.useRoute(route);
-        return [route.name, recipient];
-      }),
+      routes
+        .filter((route) => isInShare(share, route))
+        .map((route) => {
+          const cursor = known.get(route.name) ?? BEGINNING;
+          const parts = { route, limits, cursor, silences, nextId, wallMs: nowMs + aheadMs };
+          const recipient = present.get(route.name) ?? new Recipient(parts);
+          recipient.useRoute(route);
+          return [route.name, recipient];
+        }),
     );
     const intervalMs = limits.commitIntervalMs;
     const derivedCursors = new DerivedCursors({ routes, recipients, cursors, intervalMs, nowMs });
@@ -163,9 +186,9 @@ export function createDeliveryCore(options: {
   }
 
   function change(cursors: readonly KeptCursor[], nowMs: MonotonicMs): readonly DeliveryEffect[] {
-    if (active === null) return [];
-    const { recipients: present } = active;
-    active = begin(cursors, nowMs, present);
+    const present = active?.recipients ?? new Map<string, Recipient>();
+    active = begin(cursors, nowMs, isYielding ? new Map() : present);
+    isYielding = false;
     const { recipients } = active;
     const gone = [...present.keys()].filter((name) => !recipients.has(name));
     return gone.map((recipient) => ({ kind: "unfollow", recipient }));
@@ -173,6 +196,15 @@ export function createDeliveryCore(options: {
 
   function all(): readonly Recipient[] {
     return [...(active?.recipients.values() ?? [])];
+  }
+
+  /** Each recipient reads its own copy of an event. One copy is enough for all their backlogs. */
+  function shared(event: ClusterEvent): ClusterEvent {
+    for (const recipient of all()) {
+      const copy = recipient.copyOf(event);
+      if (copy !== undefined) return copy;
+    }
+    return event;
   }
 
   function drain(wallMs: WallMs, isReplaced: boolean): readonly DeliveryEffect[] {
@@ -185,10 +217,17 @@ export function createDeliveryCore(options: {
   function take(input: DeliveryInput, nowMs: MonotonicMs): readonly DeliveryEffect[] {
     switch (input.kind) {
       case "activate":
-        if (isYielding) active = null;
-        isYielding = false;
-        active ??= begin(input.cursors, nowMs);
+        if (isDraining && active !== null) return [];
+        share = input.share ?? ALL_SINKS;
+        return change(input.cursors, nowMs);
+      case "versions":
+        ({ isMixed } = input);
         return [];
+      case "pinged": {
+        const { recipient, outcome, startedMs, isFailing } = input;
+        active?.recipients.get(recipient)?.pinged(outcome, startedMs, isFailing);
+        return [];
+      }
       case "troubled":
         for (const name of input.recipients) active?.recipients.get(name)?.noteAlarm();
         return [];
@@ -200,7 +239,7 @@ export function createDeliveryCore(options: {
       case "routes":
         if (isDraining) return [];
         ({ routes } = input);
-        if (isYielding) return [];
+        if (active === null || isYielding) return [];
         return change(input.cursors, nowMs);
       case "deactivate": {
         const names = [...(active?.recipients.keys() ?? [])];
@@ -215,8 +254,8 @@ export function createDeliveryCore(options: {
       case "drain":
         return drain(nowMs + aheadMs, input.isReplaced === true);
       case "event": {
-        const { recipient, followId, event } = input;
-        active?.recipients.get(recipient)?.take(followId, event, nowMs + aheadMs);
+        const now = { nowMs, wallMs: nowMs + aheadMs, isMixed };
+        active?.recipients.get(input.recipient)?.take(input.followId, shared(input.event), now);
         return [];
       }
       case "answered": {
@@ -255,7 +294,9 @@ export function createDeliveryCore(options: {
       );
       return wakes.length === 0 ? null : Math.min(...wakes);
     },
-    active: () => active !== null && !isYielding,
+    active: () => active !== null && !isYielding && share.isDefault,
+    delivers: (recipient) => !isYielding && active?.recipients.has(recipient) === true,
+    reach: (nowMs) => (isYielding ? [] : bySink(all().map((one) => one.reach(nowMs)))),
     position: (recipient) => active?.recipients.get(recipient)?.position() ?? BEGINNING,
     status: () => (isYielding ? [] : all().map((recipient) => recipient.status())),
   };

@@ -41,15 +41,15 @@ type Period = Pick<Held, "why" | "untilMs"> & { readonly name: string };
  * Extra wait between the end of a hold period (such as quiet hours) and its summary, because the
  * period's last events may be committed slightly later.
  */
-const GRACE_MS = 2_000;
+export const GRACE_MS = 2_000;
 /**
  * Minimum time between reading the first held event and publishing its summary. A notifier that has
  * just taken over needs this time to read on in the log, which may already contain the previous
  * notifier's summary.
  */
-const READING_MS = 5_000;
+export const READING_MS = 5_000;
 /** Retry interval for publishing a summary, which fails while there is no quorum. */
-const ASK_AGAIN_MS = 30_000;
+export const ASK_AGAIN_MS = 30_000;
 /** Maximum number of rate-limit counters kept. */
 const COUNTS_MAX = 10_000;
 

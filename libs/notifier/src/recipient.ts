@@ -5,13 +5,14 @@
  * summary never enter the queue (see held-events.ts).
  *
  * Invariants:
- * - Events are delivered in order, except when a later event is tried ahead of a rejected event, or
- *   when lost events are resent.
+ * - Events are delivered in the order of delivery-queue.ts, except when a later event is tried ahead
+ *   of a rejected event, or when lost events are resent.
  * - The cursor passes an event only once the event is delivered, dead-lettered, held back for a
- *   summary or filtered out.
- * - At most `queueMax` events are queued.
+ *   summary or filtered out. So it stays behind an event that has overtaken others, and a notifier
+ *   that takes over sends that event again.
+ * - At most `queueMax` events are queued, or `lookAheadMax` if warnings overtake.
  */
-import type { ClusterEvent, MonotonicMs, WallMs } from "@quorate/core";
+import type { ClusterEvent, MonotonicMs, SinkReach, WallMs } from "@quorate/core";
 import {
   type Alarm,
   deadLetterAlarm,
@@ -21,9 +22,12 @@ import {
   repeatedAlarm,
 } from "./delivery-problem-events.ts";
 import { type CommitEffect, Cursor } from "./cursor.ts";
+import { DeliveryQueue, type Message, type Queued } from "./delivery-queue.ts";
+import { EventBursts, listOf } from "./event-bursts.ts";
 import { PendingDeadLetters, type LetterEffect } from "./pending-dead-letters.ts";
 import { HeldEvents } from "./held-events.ts";
 import { BEGINNING, type Position, comparePositions, positionOf } from "./outbox-position.ts";
+import { RepeatedFailures, isFailureSummary } from "./repeated-failures.ts";
 import {
   type Failure,
   REFUSED_MAX,
@@ -34,6 +38,7 @@ import {
 import { type Route, isAddressed, isEndFor, eventToDeliver, wants } from "./routing.ts";
 import type { Silence } from "./silence.ts";
 import type { DeliveryOutcome } from "./sink.ts";
+import { Reach } from "./sink-reach.ts";
 
 export interface DeliveryLimits extends RetryLimits {
   /**
@@ -43,6 +48,8 @@ export interface DeliveryLimits extends RetryLimits {
   readonly failingAfterMs: number;
   /** Maximum number of queued events per recipient. */
   readonly queueMax: number;
+  /** Replaces `queueMax` if warnings overtake, because they must be read behind any backlog. */
+  readonly lookAheadMax: number;
   /** Minimum time between two commits of a cursor. */
   readonly commitIntervalMs: number;
 }
@@ -101,13 +108,28 @@ const COPY_PAUSE_MS = 250;
  */
 const REASON_LENGTH_MAX = 512;
 
+interface Attempt {
+  readonly deliveryId: number;
+  readonly message: Message;
+  readonly startedMs: MonotonicMs;
+}
+
+export interface Moment {
+  readonly nowMs: MonotonicMs;
+  readonly wallMs: WallMs;
+}
+
 export class Recipient {
   #route: Route;
   readonly #limits: DeliveryLimits;
   readonly #nextId: () => number;
   readonly #cursor: Cursor;
   readonly #heldEvents: HeldEvents;
+  readonly #repeatedFailures = new RepeatedFailures();
+  readonly #bursts = new EventBursts();
+  readonly #reach = new Reach();
   readonly #pendingDeadLetters = new PendingDeadLetters();
+  readonly #startMs: WallMs;
   /**
    * Delivery starts after this outbox position. Earlier events are read only to find those that are
    * still waiting for a summary.
@@ -115,14 +137,16 @@ export class Recipient {
   #first: Position;
   /** Last event seen in the outbox. */
   #read: Position;
-  #done: Position;
-  #queue: ClusterEvent[] = [];
+  #queue = new DeliveryQueue();
+  /** The message that is being delivered, or that has failed. */
+  #head: Message | null = null;
   /** Id of the current outbox subscription, or null while reading is paused. */
   #followId: number | null = null;
   #draining = false;
   /** True if the recipient has unsubscribed. Its events are then skipped. */
   #ended = false;
-  #deliveryId: number | null = null;
+  /** The delivery in progress. */
+  #attempt: Attempt | null = null;
   /**
    * If the recipient reported that it lost events, the outbox position up to which they must be
    * resent. Otherwise null. The next delivery resets this field.
@@ -134,8 +158,8 @@ export class Recipient {
    * whether the recipient rejects only the first event.
    */
   #isOvertaking = false;
-  /** Queue index of the later event to try while the first event keeps failing. */
-  #overtaker = 1;
+  /** Which of the other queued events to try while the first event keeps failing. */
+  #overtaker = 0;
   /** Delivery attempts for the event at the head of the queue. */
   #tries = 0;
   #overtaken = 0;
@@ -162,16 +186,18 @@ export class Recipient {
     readonly cursor: Position;
     readonly silences: readonly Silence[];
     readonly nextId: () => number;
+    readonly wallMs: WallMs;
   }) {
     const { route, limits, cursor: position, silences } = options;
     this.#route = route;
     this.#limits = limits;
     this.#nextId = options.nextId;
-    const mayHold = route.hold !== undefined || (silences.length > 0 && route.isCopy !== true);
+    this.#startMs = options.wallMs;
+    const isSilenced = silences.length > 0 && route.isCopy !== true;
+    const mayHold = route.hold !== undefined || route.isPerson === true || isSilenced;
     this.#heldEvents = new HeldEvents(route, silences);
     this.#read = mayHold ? BEGINNING : position;
     this.#first = position;
-    this.#done = position;
     const intervalMs = route.isCopy === true ? COPY_COMMIT_MS : limits.commitIntervalMs;
     this.#cursor = new Cursor({ name: route.name, position, intervalMs });
   }
@@ -198,24 +224,57 @@ export class Recipient {
     return this.#pendingDeadLetters.settled(this.#done);
   }
 
+  get #done(): Position {
+    return this.#queue.oldest?.after ?? this.#readOrFirst;
+  }
+
+  get #readOrFirst(): Position {
+    return comparePositions(this.#read, this.#first) > 0 ? this.#read : this.#first;
+  }
+
+  /** Returns this recipient's copy of the event, if it has queued an unchanged one. */
+  copyOf(event: ClusterEvent): ClusterEvent | undefined {
+    const queued = this.#queue.find(event);
+    return queued?.message === event.message ? queued : undefined;
+  }
+
   /**
    * Processes an event from the outbox. A subscription yields events in order without gaps, but may
    * repeat them. A late event from a closed subscription is ignored, because accepting it could
    * move the read position past earlier events that were never queued.
    */
-  take(followId: number, event: ClusterEvent, wallMs: WallMs): void {
+  take(followId: number, event: ClusterEvent, now: Moment & { readonly isMixed: boolean }): void {
     if (followId !== this.#followId || comparePositions(positionOf(event), this.#read) <= 0) return;
+    const after = this.#readOrFirst;
     this.#read = positionOf(event);
-    const isWanted = !this.#ended && this.#isForNow(event, wallMs);
-    if (comparePositions(this.#read, this.#first) <= 0) return;
-    if (isWanted) {
-      this.#queue.push(event);
-      this.#retryAtMs = Math.min(this.#retryAtMs, this.#retryOnNewEventAtMs);
-      if (this.#gathersUntilMs > 0 && this.#isUrgent()) this.#gathersUntilMs = 0;
-    } else if (this.#queue.length === 0) this.#done = this.#read;
+    const told = this.#ended ? null : this.#filtered(event, now);
+    if (told === null || comparePositions(this.#read, this.#first) <= 0) return;
+    const listAtMs = this.#route.isPerson === true ? this.#bursts.add(told, now.nowMs) : null;
+    this.#queue.push({ event: told, after, listAtMs });
+    this.#retryAtMs = Math.min(this.#retryAtMs, this.#retryOnNewEventAtMs);
+    if (this.#gathersUntilMs > 0 && this.#isUrgent()) this.#gathersUntilMs = 0;
   }
 
-  /** True if the event matches the recipient's filters and is not held back for a summary. */
+  /** Returns the event to queue, or null if it is filtered out or held back for a summary. */
+  #filtered(
+    event: ClusterEvent,
+    { wallMs, isMixed }: Moment & { readonly isMixed: boolean },
+  ): ClusterEvent | null {
+    const isForNow = this.#isForNow(event, wallMs);
+    const { isPerson, hold } = this.#route;
+    // A recipient's own rule for repeats replaces the default one
+    if (isPerson !== true || hold?.repeats !== undefined) return isForNow ? event : null;
+    if (!isForNow) {
+      this.#repeatedFailures.observe(event, wallMs);
+      return null;
+    }
+    const told = this.#repeatedFailures.filter(event, wallMs, !isMixed);
+    // Unlike other summaries, that of a failure may fall into quiet hours or a silence
+    const isHeld = told !== null && isFailureSummary(told) && this.#heldEvents.holds(told, wallMs);
+    return isHeld ? null : told;
+  }
+
+  /** True if the event matches the recipient's filters, and no rule or silence holds it back. */
   #isForNow(event: ClusterEvent, wallMs: WallMs): boolean {
     if (!wants(this.#route, event)) return false;
     if (event.type === "notifier.summary") this.#heldEvents.onSummary(event);
@@ -228,32 +287,49 @@ export class Recipient {
     outcome: DeliveryOutcome,
     nowMs: MonotonicMs,
   ): readonly RecipientEffect[] {
-    const [event] = this.#queue;
-    if (deliveryId !== this.#deliveryId || event === undefined) return [];
-    this.#deliveryId = null;
-    const hasOvertaken = this.#isOvertaking;
+    const [attempt, head] = [this.#attempt, this.#head];
+    if (deliveryId !== attempt?.deliveryId || head === null) return [];
+    this.#attempt = null;
+    this.#reach.tried(outcome, attempt.startedMs);
+    const [{ event }] = head;
+    const hasOvertaken = attempt.message !== head;
     this.#isOvertaking = false;
     if (outcome.kind === "behind") {
       this.#isLossExpected = outcome.isExpected === true;
-      return this.#rewind(event, outcome.after, nowMs);
+      return this.#rewind(head, outcome.after, nowMs);
     }
     if (outcome.kind === "off") {
-      this.#passHead();
+      this.#pass(head);
       this.#failures = 0;
       this.#lastError = outcome.reason.slice(0, REASON_LENGTH_MAX);
       return [];
     }
     if (outcome.kind !== "delivered") {
-      if (!hasOvertaken || outcome.kind === "gone") return this.#failed(event, outcome, nowMs);
+      if (!hasOvertaken || outcome.kind === "gone") return this.#failed(head, outcome, nowMs);
       this.#overtaker += 1;
       return [];
     }
     const repeated = this.#reportResend(event);
-    if (hasOvertaken) this.#passOvertaker(nowMs);
-    else for (let count = outcome.more ?? 0; count >= 0; count -= 1) this.#passHead();
+    if (hasOvertaken) this.#passOvertaker(attempt.message, nowMs);
+    else this.#pass([...head, ...this.#behind(head).take(outcome.more ?? 0)]);
     const isGathering = this.#route.isCopy === true && !this.#isUrgent();
     this.#gathersUntilMs = isGathering ? nowMs + COPY_PAUSE_MS : 0;
     return [...repeated, ...this.#recovered()];
+  }
+
+  /** Handles the result of a heartbeat, whose sender raises the alarms itself. */
+  pinged(outcome: DeliveryOutcome, startedMs: MonotonicMs, isFailing: boolean): void {
+    this.#reach.tried(outcome, startedMs);
+    this.#alarmed = isFailing;
+  }
+
+  reach(nowMs: MonotonicMs): SinkReach {
+    // The archive is no recipient of alerts
+    const isFailing = this.#alarmed && this.#route.isCopy !== true;
+    return {
+      ...this.#reach.report(this.#route, nowMs),
+      failing: isFailing ? [this.#route.name] : [],
+    };
   }
 
   /** Handles the result of writing a dead letter to the log. */
@@ -292,7 +368,7 @@ export class Recipient {
   /** Returns the effects that are due now. */
   advance(nowMs: MonotonicMs, wallMs: WallMs): readonly RecipientEffect[] {
     const recipient = this.#route.name;
-    const { queueMax } = this.#limits;
+    const queueMax = this.#limits[this.#route.overtakes === true ? "lookAheadMax" : "queueMax"];
     const effects: RecipientEffect[] = [];
     if (this.#followId !== null && (this.#draining || this.#queue.length >= queueMax)) {
       this.#followId = null;
@@ -301,23 +377,8 @@ export class Recipient {
       this.#followId = this.#nextId();
       effects.push({ kind: "follow", recipient, followId: this.#followId });
     }
-    const event = this.#queue[this.#isOvertaking ? this.#overtaker : 0];
-    if (event !== undefined && this.#mayDeliver() && nowMs >= this.#dueAtMs()) {
-      const deliveryId = this.#nextId();
-      this.#deliveryId = deliveryId;
-      if (this.#failures === 0) this.#sinceMs = nowMs;
-      const told = eventToDeliver(this.#route, event);
-      const next = this.#restOfBatch();
-      effects.push({
-        kind: "deliver",
-        recipient,
-        deliveryId,
-        event: told,
-        after: this.#done,
-        ...(next.length === 0 ? {} : { next }),
-      });
-    }
-    const summaries = this.#draining ? [] : this.#heldEvents.due(wallMs).map(raise);
+    if (nowMs >= (this.#dueAtMs() ?? Number.POSITIVE_INFINITY)) effects.push(...this.#send(nowMs));
+    const summaries = this.#draining ? [] : this.#summaries(wallMs).map(raise);
     effects.push(...this.#pendingDeadLetters.advance(nowMs));
     const commits = this.#cursor.advance(this.done, nowMs);
     return [...effects, ...summaries, ...this.#alarmIfSlow(nowMs), ...commits];
@@ -337,9 +398,10 @@ export class Recipient {
    */
   nextWakeMs(aheadMs: number): MonotonicMs | null {
     const wakes = [this.#cursor.wakeMs(this.done), this.#pendingDeadLetters.nextWakeMs()];
-    const dueMs = this.#draining ? null : this.#heldEvents.nextDueMs();
-    if (dueMs !== null) wakes.push(dueMs - aheadMs);
-    if (this.#queue.length > 0 && this.#mayDeliver()) wakes.push(this.#dueAtMs());
+    const held = this.#draining ? [] : [this.#heldEvents, this.#repeatedFailures];
+    for (const dueMs of held.map((events) => events.nextDueMs()))
+      if (dueMs !== null) wakes.push(dueMs - aheadMs);
+    wakes.push(this.#dueAtMs());
     if (this.#isUnanswered()) wakes.push(this.#sinceMs + this.#limits.failingAfterMs);
     const known = wakes.filter((wake) => wake !== null);
     return known.length === 0 ? null : Math.min(...known);
@@ -356,28 +418,66 @@ export class Recipient {
     };
   }
 
-  #restOfBatch(): readonly ClusterEvent[] {
+  #summaries(wallMs: WallMs): readonly Alarm[] {
+    const repeated = this.#repeatedFailures.due(this.#route, wallMs, this.#startMs);
+    return [...this.#heldEvents.due(wallMs), ...repeated];
+  }
+
+  #send(nowMs: MonotonicMs): readonly RecipientEffect[] {
+    const message = this.#overtakingMessage() ?? this.#chooseHead(nowMs);
+    if (message === null) return [];
+    const deliveryId = this.#nextId();
+    this.#attempt = { deliveryId, message, startedMs: nowMs };
+    if (this.#failures === 0) this.#sinceMs = nowMs;
+    const [first, ...rest] = message;
+    const events = [first.event, ...rest.map(({ event }) => event)] as const;
+    const event = eventToDeliver(this.#route, listOf(this.#route, events));
+    const next = this.#restOfBatch(message);
+    const about = { recipient: this.#route.name, deliveryId, event, after: this.#done };
+    return [{ kind: "deliver", ...about, ...(next.length === 0 ? {} : { next }) }];
+  }
+
+  /** Chooses anew for each attempt, so that a warning also overtakes an event that has failed. */
+  #chooseHead(nowMs: MonotonicMs): Message | null {
+    const message = this.#queue.next(nowMs, { overtakes: this.#route.overtakes === true });
+    if (message?.[0] !== this.#head?.[0]) this.#beginHead();
+    this.#head = message;
+    return message;
+  }
+
+  #overtakingMessage(): Message | null {
+    if (!this.#isOvertaking || this.#head === null) return null;
+    const { value } = this.#behind(this.#head).drop(this.#overtaker).next();
+    return value === undefined ? null : [value];
+  }
+
+  /** Returns the other queued events, in order. */
+  #behind(message: Message): IteratorObject<Queued, undefined> {
+    return this.#queue.values().filter((queued) => !message.includes(queued));
+  }
+
+  #restOfBatch(message: Message): readonly ClusterEvent[] {
     const isOne = this.#route.isCopy !== true || this.#isOvertaking || this.#lostUntil !== null;
     if (isOne) return [];
-    const waiting = this.#queue.slice(1, BATCH_MAX);
+    const waiting = [...this.#behind(message).take(BATCH_MAX - 1)].map(({ event }) => event);
     // A request to redeliver an old event ends the batch, because the old event is out of order
     // with the rest.
     const end = waiting.findIndex((event) => eventToDeliver(this.#route, event) !== event);
     return end < 0 ? waiting : waiting.slice(0, end);
   }
 
-  #mayDeliver(): boolean {
-    return !this.#draining && this.#deliveryId === null && !this.#pendingDeadLetters.isFull;
-  }
-
-  #dueAtMs(): MonotonicMs {
-    return this.#isOvertaking ? 0 : Math.max(this.#retryAtMs, this.#gathersUntilMs);
+  /** Returns when the next delivery may start, or null if none can. */
+  #dueAtMs(): MonotonicMs | null {
+    if (this.#draining || this.#attempt !== null || this.#pendingDeadLetters.isFull) return null;
+    const { dueAtMs } = this.#queue;
+    if (dueAtMs === null) return null;
+    if (this.#isOvertaking) return 0;
+    return Math.max(dueAtMs, this.#retryAtMs, this.#gathersUntilMs);
   }
 
   /** True if the queue holds a full batch or an event above info severity. */
   #isUrgent(): boolean {
-    const isSerious = this.#queue.some(({ severity }) => severity !== "info");
-    return isSerious || this.#queue.length >= BATCH_MAX;
+    return this.#queue.hasSerious || this.#queue.length >= BATCH_MAX;
   }
 
   /**
@@ -385,7 +485,7 @@ export class Recipient {
    * attempt may take minutes to time out.
    */
   #alarmIfSlow(nowMs: MonotonicMs): readonly RecipientEffect[] {
-    const [event] = this.#queue;
+    const event = this.#head?.[0].event;
     const isLate = nowMs - this.#sinceMs >= this.#limits.failingAfterMs;
     if (event === undefined || !this.#isUnanswered() || !isLate) return [];
     this.#alarmed = true;
@@ -398,7 +498,7 @@ export class Recipient {
    * recipient has not been reported as failing.
    */
   #isUnanswered(): boolean {
-    return this.#deliveryId !== null && this.#failures === 0 && !this.#alarmed;
+    return this.#attempt !== null && this.#failures === 0 && !this.#alarmed;
   }
 
   /**
@@ -406,16 +506,15 @@ export class Recipient {
    * reports a loss twice with no successful delivery in between, the second report counts as a
    * failure, to avoid an endless loop.
    */
-  #rewind(event: ClusterEvent, position: Position, nowMs: MonotonicMs): readonly RecipientEffect[] {
+  #rewind(head: Message, position: Position, nowMs: MonotonicMs): readonly RecipientEffect[] {
     if (this.#lostUntil !== null || comparePositions(position, this.#done) >= 0) {
       const reason = "the recipient is missing earlier events and does not accept them";
-      return this.#failed(event, { kind: "failed", reason }, nowMs);
+      return this.#failed(head, { kind: "failed", reason }, nowMs);
     }
     this.#lostUntil = this.#done;
-    this.#queue = [];
+    this.#queue = new DeliveryQueue();
     this.#first = position;
     this.#read = position;
-    this.#done = position;
     this.#followId = null;
     this.#beginHead();
     return [];
@@ -443,7 +542,8 @@ export class Recipient {
     return wasAlarmed ? [{ kind: "raiseAlarm", alarm: recoveredAlarm(this.#route, failures) }] : [];
   }
 
-  #failed(event: ClusterEvent, failure: Failure, nowMs: MonotonicMs): readonly RecipientEffect[] {
+  #failed(head: Message, failure: Failure, nowMs: MonotonicMs): readonly RecipientEffect[] {
+    const [{ event }] = head;
     this.#lastError = failure.reason.slice(0, REASON_LENGTH_MAX);
     this.#tries += 1;
     this.#failures += 1;
@@ -454,22 +554,26 @@ export class Recipient {
       case "again":
         this.#retryAtMs = nowMs + verdict.waitMs;
         this.#retryOnNewEventAtMs = nowMs + verdict.waitOnNewEventMs;
-        this.#isOvertaking = verdict.mayOvertake && this.#queue.length > 1;
-        if (this.#overtaker >= this.#queue.length) this.#overtaker = 1;
+        this.#isOvertaking = verdict.mayOvertake && this.#queue.length > head.length;
+        if (this.#overtaker >= this.#queue.length - head.length) this.#overtaker = 0;
         break;
       case "deadLetter":
-        return [this.#giveUp(event, failure)];
+        if (head.length === 1) return [this.#giveUp(head, failure)];
+        // A dead letter holds one event, and the recipient may object only to the list's size
+        this.#queue.split(head);
+        this.#beginHead();
+        break;
       case "end":
         this.#ended = true;
         this.#alarmed = true;
-        this.#queue = [];
-        this.#done = this.#read;
+        this.#queue = new DeliveryQueue();
         break;
     }
     return alarm === null ? [] : [{ kind: "raiseAlarm", alarm }];
   }
 
-  #giveUp(event: ClusterEvent, { kind }: Failure): RecipientEffect {
+  #giveUp(head: Message, { kind }: Failure): RecipientEffect {
+    const [{ event }] = head;
     const details = { event, failures: this.#failures, reason: this.#lastError ?? "" };
     const alarm = deadLetterAlarm(this.#route, details);
     const about = { recipient: this.#route.name, letterId: this.#nextId() };
@@ -479,7 +583,7 @@ export class Recipient {
     );
     this.#deadLetters += 1;
     if (kind === "refused") this.#refused += 1;
-    this.#passHead();
+    this.#pass(head);
     return effect;
   }
 
@@ -512,17 +616,17 @@ export class Recipient {
     return kind === "misconfigured" || waitsMs >= this.#limits.failingAfterMs;
   }
 
-  #passHead(): void {
-    const event = this.#queue.shift();
-    if (event !== undefined) this.#done = this.#queue.length === 0 ? this.#read : positionOf(event);
+  #pass(events: readonly Queued[]): void {
+    this.#queue.remove(events);
     this.#beginHead();
   }
 
   /** Resets the retry state for a new event at the head of the queue. */
   #beginHead(): void {
+    this.#head = null;
     this.#tries = 0;
     this.#overtaken = 0;
-    this.#overtaker = 1;
+    this.#overtaker = 0;
     this.#retryAtMs = 0;
     this.#retryOnNewEventAtMs = 0;
   }
@@ -531,8 +635,8 @@ export class Recipient {
    * Called after a later event was delivered ahead of the failing first event. Removes the
    * delivered event from the queue and schedules an early retry of the first event.
    */
-  #passOvertaker(nowMs: MonotonicMs): void {
-    this.#queue.splice(this.#overtaker, 1);
+  #passOvertaker(message: Message, nowMs: MonotonicMs): void {
+    this.#queue.remove(message);
     this.#overtaken += 1;
     this.#retryAtMs = nowMs + this.#limits.retryMs.first;
     this.#retryOnNewEventAtMs = nowMs;

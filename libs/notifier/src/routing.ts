@@ -44,6 +44,10 @@ export interface Route {
    * the alert, regardless of its filters.
    */
   readonly wantsEnds?: boolean;
+  /** If true, warnings and errors overtake a backlog of `info` events about other subjects. */
+  readonly overtakes?: boolean;
+  /** True if a person reads each message. Repeated failures and bursts then get few messages. */
+  readonly isPerson?: boolean;
 }
 
 /**

@@ -1,7 +1,8 @@
 /**
  * Maintains the outbox cursors that belong to no current recipient. A sink with several recipients
  * (such as mail addresses) has its own cursor, which follows the slowest of those recipients. The
- * cursor of a removed recipient follows the fastest remaining recipient.
+ * cursor of a removed recipient follows the fastest remaining recipient. The cursors of the
+ * recipients that another node delivers to are left alone.
  */
 import type { MonotonicMs } from "@quorate/core";
 import { type CommitEffect, Cursor } from "./cursor.ts";
@@ -39,15 +40,16 @@ export class DerivedCursors {
       routes.filter(isMeant).flatMap(({ name }) => recipients.get(name) ?? []);
     for (const name of new Set(routes.flatMap(({ sink }) => sink ?? []))) {
       const members = recipientsOf(({ sink }) => sink === name);
+      if (members.length === 0) continue;
       const kept = cursors.find(({ recipient }) => recipient === name);
       const position = kept?.position ?? BEGINNING;
       const cursor = new Cursor({ name, position, intervalMs });
       this.#sinks.set(name, { cursor, target: () => positionsOf(members)[0] ?? BEGINNING });
     }
     for (const { recipient: name, position } of cursors) {
-      if (recipients.has(name) || this.#sinks.has(name)) continue;
-      const heirs = recipientsOf(({ alias }) => alias === name);
-      const others = heirs.length > 0 ? heirs : [...recipients.values()];
+      if (routes.some((route) => route.name === name || route.sink === name)) continue;
+      const isHeir = ({ alias }: Route): boolean => alias === name;
+      const others = routes.some(isHeir) ? recipientsOf(isHeir) : [...recipients.values()];
       const times = { intervalMs: REMOVED_AFTER_MS, fromMs: nowMs + REMOVED_AFTER_MS };
       const cursor = new Cursor({ name, position, ...times });
       this.#removed.set(name, { cursor, target: () => positionsOf(others).at(-1) ?? BEGINNING });

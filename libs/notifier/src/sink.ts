@@ -52,6 +52,8 @@ export type DeliveryOutcome =
       readonly retryAfterMs?: number;
       /** True if the failure may be specific to this event, so that another event could succeed. */
       readonly isOfEvent?: true;
+      /** True if the recipient itself reported the failure, so this node does reach it. */
+      readonly isAnswer?: true;
     }
   /** No delivery can succeed until a setting is fixed, in Quorate or at the recipient. */
   | { readonly kind: "misconfigured"; readonly reason: string }

@@ -60,6 +60,7 @@ export { SYSLOG_FACILITIES } from "./sinks/syslog.ts";
 export type { SyslogFacility, SyslogSinkConfig } from "./sinks/syslog.ts";
 export { PLACEHOLDER, namesIn, parseWebhookForm } from "./sinks/webhook-template.ts";
 export type { FormValue, Json, JsonObject, Markup, WebhookForm } from "./sinks/webhook-template.ts";
+export { isChatForm } from "./sinks/webhook.ts";
 export type { WebhookSinkConfig } from "./sinks/webhook.ts";
 export {
   flag,

@@ -2,7 +2,7 @@
  * Runs the direct alarms (@quorate/notifier) with real sinks. Every node does, so every node keeps
  * its own copy of the cluster's recipients and silences, for when the policy-engine is down.
  */
-import { type AlarmStatus, reasonOf } from "@quorate/core";
+import { type AlarmStatus, type SinkReach, reasonOf } from "@quorate/core";
 import {
   AlarmPoller,
   AlarmSender,
@@ -24,8 +24,10 @@ export interface DirectAlarmsOptions {
   readonly registry: Pick<RecipientRegistry, "all" | "read">;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Called when `substitute` has changed. */
-  readonly onSubstitute: () => void;
+  /** Reports how this node reaches the sinks that it delivers committed events to. */
+  readonly reach: () => readonly SinkReach[];
+  /** Called with every answer of the policy-engine. */
+  readonly onStatus: (status: AlarmStatus) => void;
 }
 
 export class DirectAlarms {
@@ -35,10 +37,9 @@ export class DirectAlarms {
   #silences: readonly Silence[] = [];
   #settingsVersion: string | null = null;
   #isReading = false;
-  #substitute: string | null = null;
 
   constructor(options: DirectAlarmsOptions) {
-    const { node, sinks, cluster, registry, clock, log } = options;
+    const { node, sinks, cluster, registry, reach, clock, log } = options;
     this.#options = options;
     this.#recipients = registry.all();
     const timers = systemTimers(clock);
@@ -54,29 +55,28 @@ export class DirectAlarms {
     });
     this.#poller = new AlarmPoller(node, {
       timers,
-      poll: (uptimeMs, onAnswer) =>
-        void cluster.pollAlarms({ uptimeMs, sinks }).then(onAnswer, () => onAnswer(null)),
+      poll(uptimeMs, onAnswer) {
+        const reports = reach().map((one) => ({ ...one, failing: [...one.failing] }));
+        cluster
+          .pollAlarms({ uptimeMs, sinks, reach: reports })
+          .then(onAnswer, () => onAnswer(null));
+      },
+      isUrgent: () => reach().some(({ unreachedMs }) => unreachedMs > 0),
       onStatus: (status) => this.#onStatus(status),
       onAlarms: (alarms) => sender.update(alarms),
     });
     this.#poller.start();
   }
 
-  /** The node that delivers committed events in place of the DC, or null. */
-  get substitute(): string | null {
-    return this.#substitute;
-  }
-
   stop(): void {
     this.#poller.stop();
   }
 
-  #onStatus({ substitute, settingsVersion }: AlarmStatus): void {
+  #onStatus(status: AlarmStatus): void {
+    const { settingsVersion } = status;
     if (settingsVersion !== this.#settingsVersion && !this.#isReading)
       void this.#readSettings(settingsVersion);
-    if (substitute === this.#substitute) return;
-    this.#substitute = substitute;
-    this.#options.onSubstitute();
+    this.#options.onStatus(status);
   }
 
   /** After a failure, the previous settings stay in use until the next poll. */

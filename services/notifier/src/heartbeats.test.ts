@@ -1,4 +1,4 @@
-import type { Alarm } from "@quorate/notifier";
+import type { Alarm, DeliveryInput } from "@quorate/notifier";
 import { silentLogger, systemClock } from "@quorate/runtime";
 import { expect, onTestFinished, test } from "vitest";
 import { startWebhookSink } from "@quorate/fixtures/webhook-sink";
@@ -19,7 +19,19 @@ test("failing heartbeats are reported once, and so is their recovery", async () 
   });
   const raised: string[] = [];
   const raise = async ({ type }: Alarm): Promise<void> => void raised.push(type);
-  const parts = { node: "n1", clock: systemClock, log: silentLogger, raise, end: over.signal };
+  const failing: boolean[] = [];
+  const post = (input: DeliveryInput): void => {
+    if (input.kind === "pinged" && input.isFailing !== failing.at(-1))
+      failing.push(input.isFailing);
+  };
+  const parts = {
+    node: "n1",
+    post,
+    clock: systemClock,
+    log: silentLogger,
+    raise,
+    end: over.signal,
+  };
   server.setFault({ kind: "status", status: 404 });
   void sendHeartbeats({ ...recipient, heartbeatMs: 5 }, { ...parts, failing: new Set() });
   await expect.poll(() => server.requests(), { timeout: 30_000 }).toBeGreaterThan(6);
@@ -27,4 +39,5 @@ test("failing heartbeats are reported once, and so is their recovery", async () 
   server.setFault({ kind: "none" });
   await expect.poll(() => server.events().length, { timeout: 30_000 }).toBeGreaterThan(2);
   expect(raised).toEqual(["notifier.delivery-failing", "notifier.delivery-recovered"]);
+  expect(failing).toEqual([false, true, false]);
 });

@@ -3,7 +3,7 @@
  * sends them, so they stop if all nodes are down, if there is no DC, or if no notifier works.
  */
 import { type ClusterEvent, eventId } from "@quorate/core";
-import type { Alarm } from "@quorate/notifier";
+import type { Alarm, DeliveryInput } from "@quorate/notifier";
 import type { Clock, Logger } from "@quorate/runtime";
 import { sleep } from "@quorate/runtime/timer";
 import { deliverTo } from "./recipients/deliver-to.ts";
@@ -14,6 +14,8 @@ export interface HeartbeatParts {
   readonly clock: Clock;
   readonly log: Logger;
   readonly raise: (alarm: Alarm) => Promise<void>;
+  /** Passes each outcome to the delivery core, which reports whether this node reaches the sink. */
+  readonly post: (input: DeliveryInput) => void;
   /** The recipients that were last reported as failing. Updated here. */
   readonly failing: Set<string>;
   readonly end: AbortSignal;
@@ -31,11 +33,14 @@ export async function sendHeartbeats(recipient: Recipient, parts: HeartbeatParts
   if (heartbeatMs === undefined) return;
   for (let failures = 0; !end.aborted;) {
     const event = heartbeat(parts);
+    const startedMs = parts.clock.nowMs();
     const outcome = await deliverTo(sink, { event, id: eventId(event) });
     if (end.aborted) return;
     const reason = "reason" in outcome ? outcome.reason : null;
     if (reason !== null) log.warn({ sink: route.name, reason }, "heartbeat not delivered");
     await report({ name: route.name, failures, reason, id: eventId(event) }, parts);
+    const isFailing = parts.failing.has(route.name);
+    parts.post({ kind: "pinged", recipient: route.name, outcome, startedMs, isFailing });
     failures = reason === null ? 0 : failures + 1;
     const isRetry = failures > 0 && failures < FAILURES_MAX;
     const waitMs = isRetry ? Math.min(heartbeatMs, RETRY_MS) : heartbeatMs;

@@ -166,7 +166,7 @@ beforeEach(async () => {
   hook = await startWebhookSink({ secret: "s3cret" });
   const home = await mkdtemp(join(directory, "node-"));
   await writeFile(join(home, "secret"), "s3cret");
-  const sinks = `[{ name: ops, kind: email, match: ["node.*"], smtp: { host: 127.0.0.1, port: ${mail.port} }, from: quorate@example.org, to: [ops@example.org] }, { name: hook, kind: webhook, url: "${hook.url}", secretFile: ${home}/secret }]`;
+  const sinks = `[{ name: ops, kind: email, match: ["node.*", "fencing.*", "group.*"], smtp: { host: 127.0.0.1, port: ${mail.port} }, from: quorate@example.org, to: [ops@example.org] }, { name: hook, kind: webhook, url: "${hook.url}", secretFile: ${home}/secret }]`;
   const text = `{ cluster: ${home.slice(-6).replaceAll(/[^A-Za-z0-9]/g, "x")}, node: node1, nodes: [{ name: node1, address: 127.0.0.1 }], nats: { servers: ["${nats.url}"] }, paths: { data: ${home}, run: ${home} }, notifier: { sinks: ${sinks}, retryMs: { first: 100, max: 200 }, timeoutMs: 10000 } }`;
   config = parseConfig({ file: "test.yaml", text, env: {} });
   peer = new OutboxPeer();
@@ -238,6 +238,27 @@ test("delivers events in order to mail, webhook and JetStream, and commits the c
     await (await ensureEventStream({ bus, cluster: config.cluster, servers: 1 })).lastEventId(),
   ).toBe(eventId(event(3)));
   await bus.close();
+});
+
+test("a mail lists a burst and omits a repeated failure, while a webhook gets every event", async () => {
+  const failure = { node: "node3", data: { action: "off" } };
+  for (let index = 1; index <= 10; index += 1)
+    peer.publish({ ...event(index, "fencing.failed"), ...failure });
+  for (let index = 11; index <= 30; index += 1)
+    peer.publish({ ...event(index, "group.failover-completed"), resource: `target${index}` });
+  await until(
+    () => ["ops", "hook"].every((name) => peer.cursors.get(name)?.index === 30),
+    "both cursors at 30",
+  );
+  expect(hooked()).toHaveLength(30);
+  expect(mailed()).toEqual([
+    "1.0",
+    "11.0",
+    "12.0",
+    "13.0",
+    expect.stringMatching(/^14\.0-list17x/),
+  ]);
+  expect(mail.mails().at(-1)?.text).toContain("target30");
 });
 
 /** Ids of the events in the stream, in its order. */

@@ -1,10 +1,16 @@
 /**
  * The notifier service. Connects the core in `@quorate/notifier` to the policy-engine's outbox and
- * to the sinks. One node delivers the committed events, and every node sends its direct alarms.
+ * to the sinks. One node delivers to each sink, and every node sends its direct alarms.
  */
 import { mkdir } from "node:fs/promises";
-import { SINKS_DOCUMENT } from "@quorate/core";
-import { DELIVERY_DEFAULTS, type EventSink, createDeliveryCore } from "@quorate/notifier";
+import { isDeepStrictEqual } from "node:util";
+import { type AlarmStatus, HANDOVER_LEVEL, SINKS_DOCUMENT } from "@quorate/core";
+import {
+  DELIVERY_DEFAULTS,
+  type EventSink,
+  type Share,
+  createDeliveryCore,
+} from "@quorate/notifier";
 import {
   type Logger,
   type QuorateConfig,
@@ -139,7 +145,7 @@ async function startNotifier({
   const onNats = withLiveEvents(archive, {
     outbox,
     publish: (event) => publishLiveEvent(bus, ...eventMessage(event, cluster)),
-    isActive: (): boolean => core.active(),
+    isActive: (): boolean => core.delivers(JETSTREAM_SINK),
     clock,
   });
   const configured = [...bySink.flat(), everyEvent(onNats)];
@@ -182,8 +188,9 @@ async function startNotifier({
     log,
   });
   let activation = Promise.resolve();
-  const onChange = async (isActive: boolean): Promise<void> =>
-    isActive ? (activation = active.begin()) : active.end();
+  const onChange = async (share: Share | null): Promise<void> =>
+    share === null ? active.end() : (activation = active.begin(share));
+  let roles: Pick<AlarmStatus, "substitute" | "deliverers"> = { substitute: null, deliverers: {} };
   const direct = new DirectAlarms({
     node,
     sinks: config.notifier.sinks.map(({ name }) => name),
@@ -191,10 +198,23 @@ async function startNotifier({
     registry,
     clock,
     log,
-    onSubstitute: () => watch.onElection(),
+    reach: () => core.reach(clock.nowMs()),
+    onStatus({ substitute, deliverers, featureLevel }) {
+      deliveries.post({ kind: "versions", isMixed: featureLevel < HANDOVER_LEVEL });
+      if (isDeepStrictEqual(roles, { substitute, deliverers })) return;
+      roles = { substitute, deliverers };
+      watch.onElection();
+    },
   });
-  const substitute = (): string | null => direct.substitute;
-  const watch = watchActive({ outbox, node, substitute, log, clock, onChange });
+  const watch = watchActive({
+    outbox,
+    node,
+    substitute: () => roles.substitute,
+    deliverers: () => roles.deliverers,
+    log,
+    clock,
+    onChange,
+  });
   intake.push(
     () => direct.stop(),
     () => watch.close(),
@@ -207,7 +227,7 @@ async function startNotifier({
   const reconciler = reconcileJetStream({
     bus,
     cluster: () => present,
-    isActive: () => core.active(),
+    isActive: () => core.delivers(JETSTREAM_SINK),
     log,
   });
   intake.push(() => reconciler.close());

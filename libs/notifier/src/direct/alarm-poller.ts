@@ -16,6 +16,8 @@ export interface AlarmPollerPorts {
   readonly timers: Timers;
   /** Asks the policy-engine. Answers once, within 3 s, with null if the call failed. */
   readonly poll: (uptimeMs: number, onAnswer: (status: AlarmStatus | null) => void) => void;
+  /** True while a hand-over of a recipient may be due, which needs a poll. */
+  readonly isUrgent?: () => boolean;
   /** Called with every answer, before `onAlarms`. */
   readonly onStatus: (status: AlarmStatus) => void;
   /** Called after every poll with the alarms that are due, or with null if all is well. */
@@ -56,7 +58,8 @@ export class AlarmPoller {
       const alarms = this.#take(status);
       if (status !== null) this.#ports.onStatus(status);
       this.#ports.onAlarms(alarms);
-      this.#cancel = timers.after(alarms === null ? POLL_MS : OUTAGE_POLL_MS, () => this.start());
+      const isCalm = alarms === null && this.#ports.isUrgent?.() !== true;
+      this.#cancel = timers.after(isCalm ? POLL_MS : OUTAGE_POLL_MS, () => this.start());
     });
   }
 

@@ -37,7 +37,10 @@ export interface AlarmPorts {
   readonly stalls: () => readonly DiskStall[];
 }
 
+type Ports = AlarmPorts & { readonly deliverers: () => AlarmStatus["deliverers"] };
+
 const NOTIFIER_PROBLEM = "notifier";
+const ALL_FAULTS: readonly string[] = [NOTIFIER_PROBLEM, RECIPIENTS_PROBLEM];
 /** Added to `pause-tolerance`, because quorum returns a round trip after a pause has ended. */
 const MARGIN_MS = 1_000;
 const NO_QUORUM_MS_MIN = 1_000;
@@ -58,7 +61,7 @@ const GAP_MS_MAX = 1_200;
 
 export class AlarmWatch {
   readonly #context: TaskContext;
-  readonly #ports: AlarmPorts;
+  readonly #ports: Ports;
   readonly #startedAtMs: MonotonicMs;
   #updatedAtMs: MonotonicMs;
   #hadQuorum = false;
@@ -86,7 +89,7 @@ export class AlarmWatch {
     handledMs: 0,
   };
 
-  constructor(context: TaskContext, ports: AlarmPorts) {
+  constructor(context: TaskContext, ports: Ports) {
     this.#context = context;
     this.#ports = ports;
     this.#startedAtMs = context.timers.nowMs();
@@ -144,6 +147,8 @@ export class AlarmWatch {
       canCommit: this.#outageMs === null && this.#settleLeftMs === 0,
       alarms: this.#isAlarmed ? directAlarms(this.#outage()) : [],
       substitute: substituteOf(replica),
+      deliverers: this.#ports.deliverers(),
+      featureLevel: replica.featureLevel,
       toleranceMs: this.#toleranceMs,
       uptimeMs: Math.round(this.#updatedAtMs - this.#startedAtMs),
       settingsVersion: [adminEpoch, epoch, ...documents].join("."),
@@ -236,19 +241,26 @@ export class AlarmWatch {
   }
 }
 
+/** Returns the members that report none of the problems. By default, they can alert everyone. */
+export function fitNotifiers(
+  replica: Replica,
+  faults: readonly string[] = ALL_FAULTS,
+): readonly NodeName[] {
+  const problems = ownProblems(replica).filter(({ kind }) => faults.includes(kind));
+  const members = replica.view.members.map(({ node }) => node);
+  return members.filter((name) => !problems.some(({ node }) => node === name));
+}
+
 /**
  * Returns the first member that can alert all recipients, or else the first whose notifier works.
  * Returns null if no member would do better than the DC.
  */
 function substituteOf(replica: Replica): NodeName | null {
-  const problems = ownProblems(replica);
-  const { dc, members } = replica.view;
-  for (const faults of [[NOTIFIER_PROBLEM, RECIPIENTS_PROBLEM], [NOTIFIER_PROBLEM]]) {
-    const isFit = (name: NodeName | null): boolean =>
-      !problems.some(({ kind, node }) => node === name && faults.includes(kind));
-    if (isFit(dc)) return null;
-    const fit = members.find(({ node }) => isFit(node));
-    if (fit !== undefined) return fit.node;
+  const { dc } = replica.view;
+  for (const faults of [ALL_FAULTS, [NOTIFIER_PROBLEM]]) {
+    const fit = fitNotifiers(replica, faults);
+    if (dc === null || fit.includes(dc)) return null;
+    if (fit[0] !== undefined) return fit[0];
   }
   return null;
 }

@@ -8,6 +8,7 @@ import { type AlarmPorts, AlarmWatch } from "./alarm-watch.ts";
 import { AttachmentWatch } from "./attachment-watch.ts";
 import { AttributeWriter } from "./attribute-writer.ts";
 import { type CrashReportPorts, CrashReportSender } from "./crash-report-sender.ts";
+import { DeliveryHandover } from "./delivery-handover.ts";
 import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
 import { ExecutorRestartWatch } from "./executor-restart-watch.ts";
 import { type HostKeyPorts, HostKeySync } from "./host-key-sync.ts";
@@ -55,6 +56,7 @@ export class BackgroundTasks {
   readonly alarms: AlarmWatch;
   readonly attachment: AttachmentWatch;
   readonly attributes: AttributeWriter;
+  readonly handover: DeliveryHandover;
   readonly problems: ProblemReporter;
   readonly readiness: ReadinessWatch;
   readonly recipients: RecipientCoverage;
@@ -67,11 +69,16 @@ export class BackgroundTasks {
     const { timers } = context;
     const writeProbe = new WriteProbe(context, ports.probeDisk);
     this.stalls = () => writeProbe.addTo(ports.alarms.stalls());
-    this.alarms = new AlarmWatch(context, { ...ports.alarms, stalls: this.stalls });
     this.attributes = new AttributeWriter(context);
     this.attachment = new AttachmentWatch(context, this.attributes, {
       ...(ports.networks ?? { watch: () => {}, announce: () => {} }),
       checkReplication: ports.checkReplication,
+    });
+    this.handover = new DeliveryHandover(context, this.attributes);
+    this.alarms = new AlarmWatch(context, {
+      ...ports.alarms,
+      stalls: this.stalls,
+      deliverers: () => this.handover.deliverers,
     });
     this.readiness = new ReadinessWatch(context, ports.evaluateReadiness ?? (() => {}));
     this.recipients = new RecipientCoverage(context, this.attributes);
@@ -86,7 +93,11 @@ export class BackgroundTasks {
     const nodeTasks = new NodeTasks(context, ports.rolling.perform);
     const sharing = new SharedNodeWatch(context, ports.findSharedNodes ?? (() => {}));
     this.problems = new ProblemReporter(context, this.attributes, {
-      own: () => [...ports.findOwnProblems(), ...watches.flatMap(({ findings }) => findings)],
+      own: () => [
+        ...ports.findOwnProblems(),
+        ...this.handover.findings,
+        ...watches.flatMap(({ findings }) => findings),
+      ],
       unready: () => this.readiness.findings,
       coversAllNodes: () => this.readiness.coversAllNodes,
       shared: () => sharing.findings,

@@ -24,6 +24,8 @@ export const OWN_PROBLEMS = "#problems";
 export const ANNOUNCED_PROBLEMS = "#problems-told";
 /** The attribute that lists the names of the sinks in the node's quorate.yaml. */
 export const OWN_SINKS = "#sinks";
+/** The attribute that lists the sinks that the node's notifier could not reach. */
+export const UNREACHED_SINKS = "#unreached";
 
 const PROBLEMS_MAX = 50;
 const TEXT_MAX = 400;
@@ -129,7 +131,11 @@ export function mergeProblems(lists: readonly (readonly Recorded[])[]): readonly
  */
 export function isProblemNote(command: Command): boolean {
   if (command.kind !== "attribute") return false;
-  return [OWN_PROBLEMS, ANNOUNCED_PROBLEMS, OWN_SINKS, CRASH_REPORTS_ATTRIBUTE].includes(
-    command.name,
-  );
+  return [
+    OWN_PROBLEMS,
+    ANNOUNCED_PROBLEMS,
+    OWN_SINKS,
+    UNREACHED_SINKS,
+    CRASH_REPORTS_ATTRIBUTE,
+  ].includes(command.name);
 }

@@ -43,6 +43,11 @@ export const FORMS: readonly string[] = [
   "otlp",
 ];
 
+/** True for the forms of chats, where people read each message. */
+export function isChatForm(form: unknown): boolean {
+  return form === "slack" || form === "teams" || form === "mattermost";
+}
+
 /**
  * The schema of the webhook URL. Error messages omit an invalid URL, because it may contain a
  * token.

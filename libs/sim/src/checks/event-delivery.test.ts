@@ -38,6 +38,14 @@ test("allows duplicate deliveries, but not reordering", () => {
   );
 });
 
+test("an event about another subject may overtake only for a recipient that allows it", () => {
+  const recipients = told(4);
+  const other = { ...event(5), node: "n2" };
+  recipients.committed(other);
+  expect(recipients.deliver("mail", other).kind).toBe("delivered");
+  expect(() => recipients.deliver("everything", other)).toThrow("event 5.0 before 4.0");
+});
+
 test("an event stays pending while its recipient is unreachable", () => {
   const recipients = told(4);
   recipients.fault = "away";

@@ -1,14 +1,20 @@
 /**
  * Simulated event recipients. Checks invariant 6: each recipient gets every event that it
- * subscribes to at least once, and first deliveries are in order.
+ * subscribes to at least once, and first deliveries are in order. If warnings overtake for a
+ * recipient, only the events about one subject must be in order.
  */
 import { type ClusterEvent, type Prng, compareEvents, eventId } from "@quorate/core";
-import { type DeliveryOutcome, type Route, wants } from "@quorate/notifier";
+import { type DeliveryOutcome, type Route, subjectOf, wants } from "@quorate/notifier";
 import { isSameCluster } from "./recoveries.ts";
 import { Violation } from "./violation.ts";
 
 export const SINKS: readonly Route[] = [
-  { name: "mail", match: ["node.*", "fencing.*", "cib.changed"], severityMin: "info" },
+  {
+    name: "mail",
+    match: ["node.*", "fencing.*", "cib.changed"],
+    severityMin: "info",
+    overtakes: true,
+  },
   { name: "everything", match: ["*"], severityMin: "info" },
 ];
 
@@ -46,6 +52,10 @@ export class Recipients {
    */
   readonly #early = new Set<string>();
   fault: RecipientFault = "none";
+  /** The nodes that cannot reach a sink, as `NODE SINK`. */
+  readonly cut: Set<string> = new Set();
+  /** For each sink, the nodes that have tried to deliver to it, with one entry for each turn. */
+  readonly senders: Map<string, string[]> = new Map();
 
   constructor(prng: Prng) {
     this.#prng = prng;
@@ -67,6 +77,13 @@ export class Recipients {
         this.#owed.set(key, { event, sink: sink.name, isRefused: false });
       }
     }
+  }
+
+  /** Records that a node tries to deliver. Returns false if the node cannot reach the sink. */
+  attempt(node: string, sink: string): boolean {
+    const senders = this.senders.getOrInsert(sink, []);
+    if (senders.at(-1) !== node) senders.push(node);
+    return !this.cut.has(`${node} ${sink}`);
   }
 
   /**
@@ -108,7 +125,9 @@ export class Recipients {
     const id = eventId(event);
     if (!this.#known.has(id)) this.#early.add(`${sink} ${id}`);
     if (!this.#owed.delete(`${sink} ${id}`)) return;
+    const overtakes = SINKS.some((route) => route.name === sink && route.overtakes === true);
     for (const owed of this.#owed.values()) {
+      if (overtakes && subjectOf(owed.event) !== subjectOf(event)) continue;
       if (owed.sink !== sink || owed.isRefused || compareEvents(owed.event, event) > 0) continue;
       if (!isSameCluster(owed.event.index, event.index)) continue;
       throw new Violation(

@@ -1,6 +1,6 @@
 /**
- * Runs the notifier with simulated recipients. One node delivers the committed events, which it
- * reads from the outbox of its policy-engine. Every node sends its own direct alarms.
+ * Runs the notifier with simulated recipients. One node delivers to each recipient, and reads
+ * the events from the outbox of its policy-engine. Every node sends its own direct alarms.
  */
 import { type AlarmStatus, type ClusterEvent, QuorateError, type Timers } from "@quorate/core";
 import {
@@ -9,12 +9,15 @@ import {
   AlarmPoller,
   AlarmSender,
   DELIVERY_DEFAULTS,
+  type DeliveryCore,
   DeliveryLoop,
   type DeliveryPorts,
   type OutboxPort,
   type Position,
+  type Share,
   createDeliveryCore,
   positionOf,
+  reportRecipients,
 } from "@quorate/notifier";
 import { SINKS } from "../checks/event-delivery.ts";
 import type { EngineCalls, Machine } from "../machine.ts";
@@ -33,6 +36,7 @@ export class Notifier {
   readonly #process: Process;
   readonly #loop: DeliveryLoop;
   #substitute: string | null = null;
+  #deliverers: AlarmStatus["deliverers"] = {};
 
   constructor(node: Machine, world: Environment, process: Process) {
     this.#node = node;
@@ -48,7 +52,8 @@ export class Notifier {
         const record = node.reachableEngine?.engine?.replica.nodes.get(name);
         process.after(0.2, () => onAnswer(record?.condition === "member"));
       },
-      onChange: (isActive, onDone) => onDone(this.#change(isActive)),
+      deliverers: () => this.#deliverers,
+      onChange: (share, onDone) => onDone(this.#change(share)),
     });
     const retryMs = { ...DELIVERY_DEFAULTS.retryMs, max: world.timing.deliveryRetryMsMax };
     const core = createDeliveryCore({ routes: SINKS, limits: { ...DELIVERY_DEFAULTS, retryMs } });
@@ -62,10 +67,10 @@ export class Notifier {
       onCrash: (error) => world.fail(error),
     });
     process.after(world.prng.below(1_000), () => watch.check());
-    if (world.backgroundTasks) this.#startDirectAlarms(timers, watch);
+    if (world.backgroundTasks) this.#startDirectAlarms(timers, watch, core);
   }
 
-  #startDirectAlarms(timers: Timers, watch: ActiveWatch): void {
+  #startDirectAlarms(timers: Timers, watch: ActiveWatch, core: DeliveryCore): void {
     const { name, log } = this.#node;
     const { recipients, queue } = this.#world;
     const sender = new AlarmSender(name, {
@@ -80,10 +85,16 @@ export class Notifier {
     });
     new AlarmPoller(name, {
       timers,
-      poll: (uptimeMs, onAnswer) => this.#pollAlarms(uptimeMs, onAnswer),
-      onStatus: ({ substitute }) => {
-        if (substitute === this.#substitute) return;
+      poll: (uptimeMs, onAnswer) => {
+        this.#node.reachableEngine?.tasks?.handover.onReport(core.reach(timers.nowMs()));
+        this.#pollAlarms(uptimeMs, onAnswer);
+      },
+      isUrgent: () => core.reach(timers.nowMs()).some(({ unreachedMs }) => unreachedMs > 0),
+      onStatus: ({ substitute, deliverers }) => {
+        const isSame = JSON.stringify(deliverers) === JSON.stringify(this.#deliverers);
+        if (isSame && substitute === this.#substitute) return;
         this.#substitute = substitute;
+        this.#deliverers = deliverers;
         watch.onElection();
       },
       onAlarms: (alarms) => sender.update(alarms),
@@ -111,11 +122,14 @@ export class Notifier {
   }
 
   /** Activates or deactivates delivery. Returns an error, or null on success. */
-  #change(isActive: boolean): unknown {
+  #change(share: Share | null): unknown {
     const engine = this.#node.reachableEngine?.engine ?? null;
-    if (!isActive) this.#loop.post({ kind: "deactivate" });
+    if (share === null) this.#loop.post({ kind: "deactivate" });
     else if (engine === null) return new Error("no answer");
-    else this.#loop.post({ kind: "activate", cursors: this.#cursors(engine.replica) });
+    else {
+      this.#loop.post({ kind: "activate", cursors: this.#cursors(engine.replica), share });
+      this.#loop.post({ kind: "troubled", recipients: troubledIn(engine.replica.outbox) });
+    }
     return null;
   }
 
@@ -176,7 +190,9 @@ export class Notifier {
     if (this.#world.mutated("cursor-before-delivery"))
       this.#commit(recipient, positionOf(event), () => {});
     this.#process.after(5 + prng.below(40), () => {
-      const outcome = recipients.deliver(recipient, event, this.#world.queue.nowMs);
+      const outcome = recipients.attempt(this.#node.name, recipient)
+        ? recipients.deliver(recipient, event, this.#world.queue.nowMs)
+        : ({ kind: "failed", reason: "no route" } as const);
       this.#process.after(prng.below(20), () => onOutcome(outcome));
     });
   }
@@ -219,4 +235,11 @@ export class Notifier {
     this.#process.after(CALL_MS, () => done(new QuorateError("QUORATE_TIMEOUT", "no answer")));
     return done;
   }
+}
+
+/** Returns the recipients that were last reported as failing. */
+function troubledIn(outbox: readonly ClusterEvent[]): readonly string[] {
+  const recipients = SINKS.map((route) => ({ kind: "webhook", route }));
+  const known = { recipients, outbox, cursors: [], givenUpFor: [], silences: [], nowMs: 0 };
+  return reportRecipients(known).flatMap(({ route, state }) => (state === "ok" ? [] : route.name));
 }

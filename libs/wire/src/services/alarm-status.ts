@@ -10,7 +10,7 @@ export function alarmStatusToProto(status: AlarmStatus): PollAlarmsResponseProto
     severity: eventSeverityToProto(alarm.severity),
     data: mapToProto(alarm.data),
   }));
-  return { ...status, alarms };
+  return { ...status, alarms, deliverers: mapToProto(status.deliverers) };
 }
 
 export function alarmStatusFromProto(proto: PollAlarmsResponseProto): AlarmStatus {
@@ -21,5 +21,6 @@ export function alarmStatusFromProto(proto: PollAlarmsResponseProto): AlarmStatu
     resource: alarm.resource ?? null,
     data: mapFromProto(alarm.data),
   }));
-  return { ...proto, alarms, substitute: proto.substitute ?? null };
+  const deliverers = mapFromProto(proto.deliverers);
+  return { ...proto, alarms, deliverers, substitute: proto.substitute ?? null };
 }

@@ -31,7 +31,7 @@ beforeEach(async () => {
     node: "node1",
     log: silentLogger,
     clock: { nowMs: () => 0, wallMs: () => 0 },
-    onChange: async (active) => void changes.push(active),
+    onChange: async (share) => void changes.push(share !== null),
   });
   await vi.advanceTimersByTimeAsync(0);
 });

@@ -1,5 +1,5 @@
 /** Connects `ActiveWatch` (@quorate/notifier) to the local policy-engine. */
-import { ActiveWatch } from "@quorate/notifier";
+import { ActiveWatch, type Share } from "@quorate/notifier";
 import { type Clock, type Logger, systemTimers } from "@quorate/runtime";
 import type { OutboxClient } from "./outbox-client.ts";
 
@@ -8,13 +8,15 @@ export interface ActiveWatchOptions {
   readonly node: string;
   /** Returns the node that delivers in place of the DC, or null. */
   readonly substitute?: () => string | null;
+  /** Returns the node that delivers to each sink that was handed over. */
+  readonly deliverers?: () => Readonly<Record<string, string>>;
   readonly log: Logger;
   readonly clock: Clock;
   /**
-   * Called when this notifier becomes active or inactive. If the returned promise rejects, the call
-   * is repeated later.
+   * Called when this notifier's share of the recipients changes; null if it has none. If the
+   * returned promise rejects, the call is repeated later.
    */
-  readonly onChange: (isActive: boolean) => Promise<void>;
+  readonly onChange: (share: Share | null) => Promise<void>;
 }
 
 /**
@@ -39,9 +41,10 @@ export function watchActive(
         (error: unknown) => onAnswer(error, null),
       ),
     isOnline: (name, onAnswer) => void outbox.isOnline(name).then(onAnswer, () => onAnswer(false)),
-    onChange(isActive, onDone) {
-      isDelivering = isActive;
-      onChange(isActive).then(() => onDone(null), onDone);
+    deliverers: () => options.deliverers?.() ?? {},
+    onChange(share, onDone) {
+      isDelivering = share !== null;
+      onChange(share).then(() => onDone(null), onDone);
     },
   });
   watch.check();

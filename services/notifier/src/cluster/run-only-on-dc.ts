@@ -1,9 +1,17 @@
 /**
  * Starts and stops the work that a notifier does only while it is active, that is, while its node
- * is the DC.
+ * is the DC or has taken over a sink.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { type Alarm, SILENCES_DOCUMENT, parseSilences } from "@quorate/notifier";
+import {
+  ALL_SINKS,
+  type Alarm,
+  type DeliveryInput,
+  SILENCES_DOCUMENT,
+  type Share,
+  isInShare,
+  parseSilences,
+} from "@quorate/notifier";
 import type { Clock, Logger } from "@quorate/runtime";
 import type { ClusterClient } from "./cluster-client.ts";
 import type { DeliveryHost } from "../run-delivery-loop.ts";
@@ -35,6 +43,7 @@ export class ActiveRole {
   #changed = new AbortController();
   /** The recipients that were last reported as failing. */
   #failing = new Set<string>();
+  #share = ALL_SINKS;
 
   constructor(options: ActiveRoleOptions) {
     this.#options = options;
@@ -50,19 +59,25 @@ export class ActiveRole {
     this.#controlEvents = new ControlEventWatch({
       outbox,
       clock,
-      onTest: (test) => void tests.take(test),
+      onTest: (test) => {
+        const name = test.data["recipient"] ?? "";
+        const route = registry.all().find((one) => one.route.name === name)?.route ?? { name };
+        if (isInShare(this.#share, route)) void tests.take(test);
+      },
       onSilences: () => void this.#reloadSilences(),
     });
   }
 
-  /** Starts delivery. Rejects if the cursors cannot be read. */
-  async begin(): Promise<void> {
+  /** Starts delivery, or changes its share. Rejects if the cursors cannot be read. */
+  async begin(share: Share): Promise<void> {
     const { registry, deliveries, outbox, cluster } = this.#options;
     const [cursors, troubled] = await Promise.all([outbox.cursors(), cluster.troubled()]);
     const areKnown = await this.#readSilences();
+    this.#over.abort();
     this.#over = new AbortController();
     this.#failing = new Set(troubled);
-    await registry.activate();
+    this.#share = share;
+    await registry.activate(share);
     deliveries.post({ kind: "troubled", recipients: troubled });
     this.#controlEvents.start(cursors);
     if (!areKnown) void this.#reloadSilences();
@@ -86,14 +101,17 @@ export class ActiveRole {
 
   /** Publishes the recipient list, so that every node can show it, and restarts the heartbeats. */
   #onRecipients(): void {
-    const { registry, cluster, outbox, node, clock, log } = this.#options;
+    const { registry, deliveries, cluster, outbox, node, clock, log } = this.#options;
     this.#changed.abort();
     this.#changed = new AbortController();
     const end = AbortSignal.any([this.#changed.signal, this.#over.signal]);
-    void publishRecipients({ recipients: registry.all(), cluster, node, end });
+    if (this.#share.isDefault)
+      void publishRecipients({ recipients: registry.all(), cluster, node, end });
     const raise = (alarm: Alarm): Promise<void> => outbox.raise(alarm, node);
-    const parts = { node, clock, log, raise, failing: this.#failing, end };
-    for (const recipient of registry.all()) void sendHeartbeats(recipient, parts);
+    const post = (input: DeliveryInput): void => deliveries.post(input);
+    const parts = { node, clock, log, raise, post, failing: this.#failing, end };
+    const own = registry.all().filter(({ route }) => isInShare(this.#share, route));
+    for (const recipient of own) void sendHeartbeats(recipient, parts);
   }
 
   /**

@@ -31,7 +31,7 @@ export function emailRecipients(
     const names = mailboxes.length === 1 ? { name, alias: own } : { name: own, sink: name };
     return {
       kind: "email",
-      route: routeOf(config, names),
+      route: { ...routeOf(config, names), overtakes: true, isPerson: true },
       sink: { deliver: (delivery) => mail.deliver(delivery, mailbox) },
     };
   });

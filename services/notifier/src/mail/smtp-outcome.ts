@@ -29,5 +29,6 @@ export function smtpOutcome(error: SmtpError, reason: string): DeliveryOutcome {
       ? { kind: "refused", reason }
       : { kind: "failed", reason, isOfEvent: true };
   }
-  return responseCode >= 500 ? { kind: "misconfigured", reason } : { kind: "failed", reason };
+  if (responseCode >= 500) return { kind: "misconfigured", reason };
+  return { kind: "failed", reason, ...(responseCode > 0 && { isAnswer: true }) };
 }

@@ -3,7 +3,14 @@
  * quorate.yaml are fixed for this notifier's lifetime. Cluster-wide recipients and those of the
  * CIB's `alerts` section can change.
  */
-import { type AlertRecipient, BEGINNING, type Position, comparePositions } from "@quorate/notifier";
+import {
+  ALL_SINKS,
+  type AlertRecipient,
+  BEGINNING,
+  type Position,
+  type Share,
+  comparePositions,
+} from "@quorate/notifier";
 import type { Logger } from "@quorate/runtime";
 import { alertAgent } from "../programs/alert-agent.ts";
 import { type AlertChange, type AlertSettings, AlertWatch } from "../cluster/alert-watch.ts";
@@ -58,11 +65,11 @@ export class RecipientRegistry {
     this.#onChange = listener;
   }
 
-  /** Starts delivery. Rejects if the cursors cannot be read. */
-  async activate(): Promise<void> {
+  /** Starts delivery, by default to all recipients. Rejects if the cursors cannot be read. */
+  async activate(share: Share = ALL_SINKS): Promise<void> {
     const { deliveries } = this.#options;
     const cursors = await this.#change({ ...(await this.#watch.begin()), at: null });
-    deliveries.post({ kind: "activate", cursors });
+    deliveries.post({ kind: "activate", cursors, share });
     const positions = cursors.map(({ position }) => position).toSorted(comparePositions);
     this.#watch.follow(positions.at(-1) ?? BEGINNING);
   }

@@ -1,6 +1,6 @@
 /** Creates the recipients for each kind of sink. Register new kinds here. */
 import type { EventSink, Route } from "@quorate/notifier";
-import type { SinkConfig } from "@quorate/setup";
+import { type SinkConfig, isChatForm } from "@quorate/setup";
 import { createModuleSink } from "../programs/javascript-module-sink.ts";
 import { createNatsSink } from "../bus/nats-sink.ts";
 import { createProgramSink } from "../programs/program-sink.ts";
@@ -42,6 +42,9 @@ export async function recipientsOf(
       return [
         singleRecipient(config, createWebhookSink({ config, ...context }), {
           wantsEnds: await wantsEnds(config),
+          // A trace is built from the events of several subjects
+          overtakes: config.form !== "otlp",
+          isPerson: isChatForm(config.form),
         }),
       ];
   }

@@ -255,7 +255,7 @@ test("mail: sends one mail to several addresses and reports an outcome for each"
   const outcomes = await Promise.all(sinks.map((sink) => deliverTo(sink)));
   expect(outcomes).toEqual([
     DELIVERED,
-    { kind: "failed", reason: expect.stringContaining("452") },
+    { kind: "failed", reason: expect.stringContaining("452"), isAnswer: true },
     DELIVERED,
     DELIVERED,
   ]);

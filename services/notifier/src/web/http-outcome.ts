@@ -34,7 +34,7 @@ export function httpOutcome(
   if (status < 500 && !TEMPORARY_ERRORS.includes(status)) return { kind: "misconfigured", reason };
   const retryAfterMs = waitMs(retryAfter, wallMs);
   if (retryAfterMs > 0) return { kind: "failed", reason, retryAfterMs };
-  return status < 500 ? { kind: "failed", reason } : { kind: "failed", reason, isOfEvent: true };
+  return { kind: "failed", reason, ...(status < 500 ? { isAnswer: true } : { isOfEvent: true }) };
 }
 
 /** Returns the Retry-After delay, or 0 if the header is missing or invalid. */

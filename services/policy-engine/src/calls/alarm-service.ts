@@ -10,8 +10,9 @@ import {
 
 export function createAlarmService(tasks: BackgroundTasks, log: Logger): RpcService {
   const implementation: AlarmServiceServer = {
-    pollAlarms: rpcHandler(({ uptimeMs, sinks }: PollAlarmsRequestProto) => {
+    pollAlarms: rpcHandler(({ uptimeMs, sinks, reach }: PollAlarmsRequestProto) => {
       tasks.recipients.onOwnSinks(sinks);
+      tasks.handover.onReport(reach);
       return alarmStatusToProto(tasks.alarms.poll(uptimeMs));
     }, log),
   };
