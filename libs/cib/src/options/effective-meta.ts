@@ -9,7 +9,11 @@ import { memoized } from "../xml/memoize.ts";
 
 const COLLECTIVE: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);
 
-export function effectiveMeta({ root }: Cib, resource: string, name: string): string | null {
+export function effectiveMeta(
+  { root }: Pick<Cib, "root">,
+  resource: string,
+  name: string,
+): string | null {
   const configuration = child(root, "configuration") ?? root;
   const resources = child(configuration, "resources");
   const owners = resources === null ? null : pathTo(resources, resource);

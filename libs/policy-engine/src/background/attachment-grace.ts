@@ -24,11 +24,6 @@ export class AttachmentGrace {
     this.#node = node;
   }
 
-  /** True while a grace period runs or has ended. */
-  get isBetter(): boolean {
-    return this.#betterSinceMs.size > 0;
-  }
-
   /** Call after every change. Without quorum the other nodes' reports may be outdated. */
   update(segment: Segment, hasQuorum: boolean, nowMs: MonotonicMs): void {
     const wasOut = this.#outageSinceMs.has(this.#node);
@@ -45,18 +40,19 @@ export class AttachmentGrace {
     }
   }
 
-  /** Returns the nodes whose grace period has ended, sorted. */
-  betterThan(graceMs: number, nowMs: MonotonicMs): readonly NodeName[] {
+  /** Returns when the grace period of each node that is worse than this one ends. */
+  endsMs(graceMs: number): ReadonlyMap<NodeName, MonotonicMs> {
     const lastReturnMs = this.#returnsMs.at(-1) ?? Number.NEGATIVE_INFINITY;
     const flaps =
       this.#returnsMs.length === FLAPS.count && lastReturnMs - this.#returnsMs[0]! < FLAPS.withinMs;
-    const steadyAtMs = lastReturnMs + COMMON_OUTAGE_GRACE_MS;
-    const ended = [...this.#betterSinceMs].filter(([node, sinceMs]) => {
-      // The report of a node that had no quorum arrives only after the return
-      const wasCommon = (this.#outageSinceMs.get(node) ?? sinceMs) <= lastReturnMs + SILENCE_MS;
-      return nowMs >= sinceMs + graceMs && (nowMs >= steadyAtMs || !(wasCommon || flaps));
-    });
-    return ended.map(([node]) => node).toSorted();
+    return new Map(
+      this.#betterSinceMs.entries().map(([node, sinceMs]) => {
+        // The report of a node that had no quorum arrives only after the return
+        const wasCommon = (this.#outageSinceMs.get(node) ?? sinceMs) <= lastReturnMs + SILENCE_MS;
+        const steadyMs = wasCommon || flaps ? lastReturnMs + COMMON_OUTAGE_GRACE_MS : sinceMs;
+        return [node, Math.max(sinceMs + graceMs, steadyMs)];
+      }),
+    );
   }
 }
 

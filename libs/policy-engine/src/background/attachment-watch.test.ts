@@ -238,6 +238,29 @@ describe("a running service", () => {
     expect([where(), where("other")]).toEqual(["n1", "n2"]);
   });
 
+  test("does not displace another service to the detached node", () => {
+    const { plug, run } = site({
+      nodes: ["n1", "n2"],
+      resources: VIP + address("other", "10.1.0.101"),
+      constraints: '<rsc_colocation id="apart" rsc="other" with-rsc="vip" score="-INFINITY"/>',
+    });
+    plug("dead", "n1");
+    expect(run(10)).toBe("");
+  });
+
+  test("moves although a service on the same storage cannot", () => {
+    const after = (id: string): string => `<rsc_order id="o-${id}" first="disks" then="${id}"/>`;
+    const { plug, run, where } = site({
+      nodes: ["n1", "n2"],
+      resources: `<clone id="disks">${primitive("disk")}</clone>${VIP}${address("other", "10.1.0.101")}`,
+      constraints:
+        after("vip") + after("other") + at("vip", "n2", "-INFINITY") + at("other", "n1", 100),
+    });
+    plug("pulled", "n1");
+    expect(run(10)).toBe("stop other n1, start other n2");
+    expect(where()).toBe("n1");
+  });
+
   test("takes along what is colocated with it, in either direction", () => {
     const tie = (rsc: string, other: string): string =>
       `<rsc_colocation id="${rsc}-${other}" rsc="${rsc}" with-rsc="${other}" score="INFINITY"/>`;
@@ -369,6 +392,16 @@ describe("after the repair", () => {
     expect(transientAttribute(replica.cib, "n1", "#networks")).toContain("cli-prefer-web");
   });
 
+  test("a move to a third node works, despite a preference for the repaired one", () => {
+    const { plug, run, move, where } = site({ constraints: at("web", "n1", "INFINITY") });
+    plug("pulled", "n1");
+    run(5);
+    plug("up", "n1");
+    move("web", "n3");
+    run(5);
+    expect(where()).toBe("n3");
+  });
+
   test("the service returns if it must", () => {
     const { plug, run, set, where } = site({ nodes: ["n1", "n2"] });
     plug("pulled", "n1");
@@ -414,6 +447,21 @@ describe("a start", () => {
     expect(where()).toBe("n2");
   });
 
+  test.each([
+    { check: "false", want: "n2" },
+    { check: "true", want: "" },
+  ])("needs a carrier only if its agent does: check_link_status=$check", ({ check, want }) => {
+    const back = address("back", "10.2.0.100", { check_link_status: check });
+    const { plug, run, set, where } = site({
+      nodes: ["n1", "n2"],
+      resources: group(VIP, back, primitive("server")),
+    });
+    plug("pulled", "n1 n2", "2");
+    set("n1", "standby", "on");
+    run(1);
+    expect(where("server")).toBe(want);
+  });
+
   test("waits for an absent network", () => {
     const { plug, run, set, where } = site();
     plug("flushed", "n1 n2 n3");
@@ -452,12 +500,14 @@ describe("a start", () => {
 });
 
 describe("a primary", () => {
-  const database = (scores: Record<string, number>) =>
+  const copy = (node: string, state: Copy["state"]): Copy => {
+    return { resource: "dbs", primitive: "db", node, state, cause: "" };
+  };
+  const database = (scores: Record<string, number>, tie = 'score="INFINITY"') =>
     site({
       scores,
       resources: `<clone id="dbs">${pairs("dbs", { promotable: "true" }, "meta_attributes")}${primitive("db", "Stateful")}</clone>${VIP}`,
-      constraints:
-        '<rsc_colocation id="c" rsc="vip" with-rsc="dbs" with-rsc-role="Promoted" score="INFINITY"/>',
+      constraints: `<rsc_colocation id="c" rsc="vip" with-rsc="dbs" with-rsc-role="Promoted" ${tie}/>`,
     });
 
   test("moves with its address to the best replica, and no instance stops", () => {
@@ -487,23 +537,54 @@ describe("a primary", () => {
     expect(run(90)).toBe("");
   });
 
-  test("waits until the replica is found current", () => {
-    const { plug, run, state, primary } = database({ n1: 1000, n2: 100 });
-    state.copies = [{ resource: "dbs", primitive: "db", node: "n2", state: "lagging", cause: "" }];
+  test("passes over a stale replica for a current one with the same score", () => {
+    const { plug, run, state, primary } = database({ n1: 1000, n2: 100, n3: 100 });
+    state.copies = [copy("n2", "stale"), copy("n3", "current")];
+    plug("pulled", "n1");
+    run(5);
+    expect(primary()).toBe("n3");
+  });
+
+  test("does not move to a replica that had not started at the check", () => {
+    const { plug, run, set, state, primary } = database({ n1: 1000, n2: 100 });
+    set("n2", "standby", "on");
+    plug("pulled", "n1");
+    run(10);
+    state.copies = [copy("n2", "stale")];
+    set("n2", "standby", "off");
+    run(30);
+    expect(primary()).toBe("n1");
+  });
+
+  test("is not dragged along by an address that follows its site", () => {
+    const scores = { n1: 1000, n2: 100 };
+    const { plug, run, set, primary } = database(scores, 'score="INFINITY" node-attribute="site"');
+    for (const node of ["n1", "n2", "n3"]) set(node, "site", node);
+    run(1);
+    plug("pulled", "n1");
+    expect([run(30), primary()]).toEqual(["", "n1"]);
+  });
+
+  test.each(["INFINITY", "2000"])("waits until the replica is current, with a tie of %s", (tie) => {
+    const { plug, run, state, primary } = database({ n1: 150, n2: 100 }, `score="${tie}"`);
+    state.copies = [copy("n2", "lagging")];
     plug("pulled", "n1");
     expect(run(30)).toBe("");
-    state.copies = [{ ...state.copies[0]!, state: "current" }];
+    state.copies = [copy("n2", "current")];
     run(6);
     expect(primary()).toBe("n2");
   });
 
-  test("is first promoted by the scores, even on a node that gets no answer", () => {
-    const { plug, run, set, primary } = database({ n1: 1000, n2: 10, n3: 100 });
-    plug("dead", "n3");
-    set("n1", "standby", "on");
-    run(1);
-    expect(primary()).toBe("n3");
-  });
+  test.each(["dead", "pulled", "flushed"] as const)(
+    "is chosen by the scores, even if %s",
+    (port) => {
+      const { plug, run, set, primary } = database({ n1: 1000, n2: 10, n3: 100 });
+      plug(port, "n3");
+      set("n1", "standby", "on");
+      run(1);
+      expect(primary()).toBe("n3");
+    },
+  );
 });
 
 describe("announcements", () => {

@@ -11,6 +11,7 @@ import {
   type AttachmentReport,
   NO_REPORT,
   type NetworkReport,
+  moveKey,
   networkKey,
   parseAttachmentReport,
   stateOf,
@@ -44,6 +45,9 @@ export class AttachmentWatch {
   readonly #announcer: AddressAnnouncer;
   readonly #successor: SuccessorCheck;
   #graces = new Map<string, AttachmentGrace>();
+  /** When the next grace period ends. */
+  #graceEndsMs = Number.POSITIVE_INFINITY;
+  #hasLostCarrier = false;
   #requestText = NO_REQUEST;
   /** Undefined until the first have arrived. The report of a previous process stands meanwhile. */
   #readings: readonly NetworkReading[] | null | undefined;
@@ -65,23 +69,18 @@ export class AttachmentWatch {
     });
   }
 
-  /**
-   * True while this node has no carrier to its clients. If any of their networks has a router, the
-   * others do not count: they may be a direct cable, whose carrier ends with the peer's power.
-   */
+  /** True while this node has no carrier to its clients, or has lost their network. */
   get hasLostCarrier(): boolean {
-    const known = (this.#report?.networks ?? []).filter(({ answered }) => answered !== null);
-    const routed = known.filter(({ answered }) => answered === "router");
-    return (routed.length > 0 ? routed : known).some(({ state }) => state === "no-carrier");
+    return this.#hasLostCarrier;
   }
 
   tick(): void {
     if (this.#isStopped) return;
-    const { engine } = this.#context;
+    const { engine, timers } = this.#context;
     const { cib } = engine.replica;
     const hasQuorum = engine.connectedQuorum && this.#isMember;
-    const isTiming = this.#graces.values().some(({ isBetter }) => isBetter);
-    if (this.#seen?.cib !== cib || this.#seen.hasQuorum !== hasQuorum || isTiming) {
+    const isDue = timers.nowMs() >= this.#graceEndsMs || this.#successor.isDue;
+    if (this.#seen?.cib !== cib || this.#seen.hasQuorum !== hasQuorum || isDue) {
       this.#seen = { cib, hasQuorum };
       this.#update(hasQuorum);
     }
@@ -112,6 +111,8 @@ export class AttachmentWatch {
     const observed = { ...before, networks: this.#observedNetworks(before) };
     const attachments = new Attachments(cib, members, new Map([[node, observed]]));
     this.#announcer.update(addresses);
+    this.#hasLostCarrier = lacksCarrier(attachments, node);
+    this.#graceEndsMs = Number.POSITIVE_INFINITY;
     if (this.#readings !== undefined || addresses.length === 0) {
       this.#noteReturns(attachments, before);
       this.#report = addresses.length === 0 ? NO_REPORT : this.#nextReport(attachments, hasQuorum);
@@ -142,9 +143,13 @@ export class AttachmentWatch {
   #observedNetworks(before: AttachmentReport): AttachmentReport["networks"] {
     if (this.#readings === undefined) return before.networks;
     const networks = this.#readings?.map((reading): NetworkReport => {
-      const { network, nic, card, ownAddress } = reading;
+      const { network, nic, card, ownAddress, isFlushed } = reading;
       const old = before.networks?.find((one) => networkKey(one) === networkKey(reading));
-      const link = { state: stateOf(reading), hasRouter: reading.router !== "none" };
+      const link = {
+        state: stateOf(reading),
+        hasRouter: reading.router !== "none",
+        ...(isFlushed && { isFlushed }),
+      };
       const answered = old?.answered ?? null;
       return { network, nic, card, ownAddress, ...link, answered, betterThan: [] };
     });
@@ -163,16 +168,21 @@ export class AttachmentWatch {
       const grace = this.#graces.get(networkKey(own)) ?? new AttachmentGrace(node);
       graces.set(networkKey(own), grace);
       grace.update(segment, hasQuorum, nowMs);
-      return { ...own, answered: segment.answered, betterThan: grace.betterThan(graceMs, nowMs) };
+      const betterThan: NodeName[] = [];
+      for (const [other, endsMs] of grace.endsMs(graceMs)) {
+        if (endsMs <= nowMs) betterThan.push(other);
+        else this.#graceEndsMs = Math.min(this.#graceEndsMs, endsMs);
+      }
+      return { ...own, answered: segment.answered, betterThan: betterThan.toSorted() };
     });
     this.#graces = graces;
     const outlasted = new Set(networks?.flatMap(({ betterThan }) => betterThan));
     this.#successor.update([...outlasted].toSorted());
-    const { behind } = this.#successor;
+    const { current } = this.#successor;
     return {
       networks: networks ?? null,
       ...departures(engine.replica.cib, node, attachments),
-      behind,
+      current,
     };
   }
 
@@ -206,6 +216,20 @@ export class AttachmentWatch {
   }
 }
 
+/**
+ * If any network of the clients has a router, the others do not count: they may be a direct cable,
+ * whose carrier ends with the peer's power.
+ */
+function lacksCarrier(attachments: Attachments, node: NodeName): boolean {
+  const known = attachments.segments.filter(({ answered }) => answered !== null);
+  const routed = known.filter(({ answered }) => answered === "router");
+  return (routed.length > 0 ? routed : known).some(({ reports, addresses }) => {
+    const { state } = reports.get(node) ?? {};
+    const isDetached = (one: FloatingAddress): boolean => attachments.rankOf(one, node) !== null;
+    return state === "no-carrier" || (state === "absent" && addresses.some(isDetached));
+  });
+}
+
 /** Updates the addresses that must not return by themselves, and the moves that cannot undo that. */
 function departures(
   cib: Cib,
@@ -226,8 +250,8 @@ function departures(
   const isLeaving = left.some((id) => !wasLeft.has(id));
   const oldMoves = (left.length === 0 ? [] : movesInForce(cib.root))
     .filter((move) => move.kind === "prefer" && move.node === node)
-    .map(({ id }) => id)
-    .filter((id) => isLeaving || before.oldMoves.includes(id));
+    .map(moveKey)
+    .filter((key) => isLeaving || before.oldMoves.includes(key));
   return { left, oldMoves };
 }
 

@@ -3,7 +3,7 @@
  * may have stopped the replication too, and promotion scores show that only at the next monitor.
  */
 import type { MonotonicMs, NodeName, ResourceId } from "@quorate/core";
-import { isPromotedOn, resourceIndex } from "@quorate/replica";
+import { isActiveOn, isPromotedOn, resourceIndex } from "@quorate/replica";
 import { addressedServices } from "../resource-state/addressed-services.ts";
 import type { CheckReplication } from "./replication-check.ts";
 import type { TaskContext } from "./task-context.ts";
@@ -14,11 +14,12 @@ export class SuccessorCheck {
   readonly #context: TaskContext;
   readonly #check: CheckReplication;
   readonly #onResult: () => void;
-  #behind: readonly ResourceId[] | null = null;
+  #current: readonly ResourceId[] = [];
   #detached = "";
   /** Counts the changes of `#detached`, which outdate a check in progress. */
   #episode = 0;
   #dueMs: MonotonicMs = 0;
+  #isNeeded = false;
   #isChecking = false;
 
   constructor(context: TaskContext, check: CheckReplication, onResult: () => void) {
@@ -27,9 +28,14 @@ export class SuccessorCheck {
     this.#onResult = onResult;
   }
 
-  /** The clones whose copy here is not current, or null if that is unknown. */
-  get behind(): readonly ResourceId[] | null {
-    return this.#behind;
+  /** The clones whose copy here is known to be current. */
+  get current(): readonly ResourceId[] {
+    return this.#current;
+  }
+
+  /** True if a primary is on a detached node, and its next check is due. */
+  get isDue(): boolean {
+    return this.#isNeeded && !this.#isChecking && this.#context.timers.nowMs() >= this.#dueMs;
   }
 
   /** `detached` has the nodes whose grace period has ended. A result outlasts their demotion. */
@@ -38,26 +44,40 @@ export class SuccessorCheck {
     if (detached.join() !== this.#detached) {
       this.#detached = detached.join();
       this.#episode += 1;
-      this.#behind = null;
+      this.#current = [];
       this.#dueMs = 0;
     }
-    if (this.#isChecking || detached.length === 0 || timers.nowMs() < this.#dueMs) return;
-    const [clones, episode] = [this.#clonesPromotedOn(detached), this.#episode];
-    if (clones.length === 0) return;
+    this.#current = this.#current.filter((clone) => this.#runsHere(clone));
+    const clones = detached.length === 0 ? [] : this.#clonesPromotedOn(detached);
+    const episode = this.#episode;
+    this.#isNeeded = clones.length > 0;
+    if (!this.isDue) return;
     this.#isChecking = true;
     this.#check((copies) => {
       this.#isChecking = false;
+      this.#onResult();
       if (episode !== this.#episode) return;
       this.#dueMs = timers.nowMs() + INTERVAL_MS;
       // A check that overlaps the demotion finds no primary to compare with
       const judged = this.#clonesPromotedOn(detached).filter((id) => clones.includes(id));
-      if (judged.length === 0) return;
-      const isBehind = (id: ResourceId): boolean =>
-        copies.some((one) => one.resource === id && one.node === node && one.state !== "current");
-      const others = this.#behind?.filter((id) => !judged.includes(id)) ?? [];
-      this.#behind = [...others, ...judged.filter(isBehind)].toSorted();
-      this.#onResult();
+      // For an agent without a check, only its promotion scores decide
+      const isCurrent = (clone: ResourceId): boolean => {
+        const all = copies.filter(({ resource }) => resource === clone);
+        const own = all.filter((one) => one.node === node);
+        return (
+          all.length === 0 || (own.length > 0 && own.every(({ state }) => state === "current"))
+        );
+      };
+      const others = this.#current.filter((id) => !judged.includes(id));
+      const found = judged.filter((clone) => this.#runsHere(clone) && isCurrent(clone));
+      this.#current = [...others, ...found].toSorted();
     });
+  }
+
+  #runsHere(clone: ResourceId): boolean {
+    const { node, engine } = this.#context;
+    const primitives = resourceIndex(engine.replica).primitivesOf.get(clone) ?? [];
+    return primitives.some((id) => isActiveOn(engine.replica.cib, id, node));
   }
 
   #clonesPromotedOn(nodes: readonly NodeName[]): readonly ResourceId[] {

@@ -32,6 +32,8 @@ export interface NetworkReading {
    * off after it had been up, or has a carrier but no longer the network.
    */
   readonly link: "up" | "no-carrier" | "absent";
+  /** Set without a carrier if the network is gone too, as a network manager may remove it. */
+  readonly isFlushed?: true;
   /** `none`: no route has a gateway in this network. Unless the link is up, nobody answers. */
   readonly router: "answers" | "silent" | "none";
   /** `none`: the request has no peer in this network. */

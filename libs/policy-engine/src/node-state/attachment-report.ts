@@ -2,7 +2,7 @@
  * Each node's report on the networks of the floating addresses. It is JSON in a transient attribute,
  * so it ends with the node's boot. Source: docs/adr/0053-attachment.md.
  */
-import type { Cib } from "@quorate/cib";
+import type { Cib, MoveInForce } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { transientAttribute } from "@quorate/replica";
 import type { NetworkReading } from "../io/network-ports.ts";
@@ -14,7 +14,7 @@ const LINK_STATES = ["router", "peers", "silent", "unprobed", "no-carrier", "abs
 
 export interface NetworkReport extends Pick<
   NetworkReading,
-  "network" | "nic" | "card" | "ownAddress"
+  "network" | "nic" | "card" | "ownAddress" | "isFlushed"
 > {
   readonly state: (typeof LINK_STATES)[number];
   readonly hasRouter: boolean;
@@ -29,16 +29,13 @@ export interface AttachmentReport {
   readonly networks: readonly NetworkReport[] | null;
   /** The addresses that the node had when it was detached, and has not had since. */
   readonly left: readonly ResourceId[];
-  /** The ids of the moves to this node that are older than its last detachment. */
+  /** The keys of the moves to this node that are older than its last detachment. */
   readonly oldMoves: readonly string[];
-  /**
-   * The clones whose copy on this node is not current, as checked after the grace period of the
-   * primary's node. Null without such a check.
-   */
-  readonly behind: readonly ResourceId[] | null;
+  /** The clones whose copy here was found current after the grace period of the primary's node. */
+  readonly current: readonly ResourceId[];
 }
 
-export const NO_REPORT: AttachmentReport = { networks: null, left: [], oldMoves: [], behind: null };
+export const NO_REPORT: AttachmentReport = { networks: null, left: [], oldMoves: [], current: [] };
 
 export function attachmentReport(cib: Cib, node: NodeName): AttachmentReport {
   return parseAttachmentReport(transientAttribute(cib, node, ATTACHMENT_ATTRIBUTE));
@@ -49,11 +46,11 @@ export function parseAttachmentReport(text: string | null): AttachmentReport {
   if (text === null) return NO_REPORT;
   try {
     const report = JSON.parse(text) as AttachmentReport;
-    const { networks, left, oldMoves, behind } = report;
+    const { networks, left, oldMoves, current } = report;
     const isValid =
-      [left, oldMoves, behind ?? []].every(Array.isArray) &&
+      [left, oldMoves, current].every(Array.isArray) &&
       (networks === null || networks.every(isWellFormed));
-    return isValid ? { networks, left, oldMoves, behind: behind ?? null } : NO_REPORT;
+    return isValid ? { networks, left, oldMoves, current } : NO_REPORT;
   } catch {
     return NO_REPORT;
   }
@@ -68,6 +65,11 @@ export function stateOf({ link, router, peers }: NetworkReading): NetworkReport[
 
 export function networkKey({ network, nic }: Pick<NetworkReport, "network" | "nic">): string {
   return `${network} ${nic ?? ""}`;
+}
+
+/** A repeated move has the same id, but another end. */
+export function moveKey({ id, endMs }: MoveInForce): string {
+  return endMs === null ? id : `${id} ${endMs}`;
 }
 
 function isWellFormed({ network, state, betterThan }: NetworkReport): boolean {

@@ -1,50 +1,68 @@
 /** Plans with amendments that may be given up, and keeps those that succeed and harm nothing. */
 import type { ResourceId } from "@quorate/core";
 import { type Amendment, type Placements, placementsOf } from "@quorate/scheduler";
-import { linkedSets, topOf } from "../resource-state/related-resources.ts";
-import type { Draft, Trial } from "./rules/rule.ts";
+import { topOf } from "../resource-state/related-resources.ts";
+import type { Draft, Trial, Trials } from "./rules/rule.ts";
 
-/** Each round but the last gives up at least one trial. */
-const ROUNDS_MAX = 12;
+type Alternatives = readonly Trial[];
 
-/** Each list in `wanted` has alternatives, of which the first that succeeds is kept. */
+/** Limits the time that one decision spends on trials. */
+const PLANS_MAX = 24;
+
 export function runTrials(
   base: Draft,
-  wanted: readonly (readonly Trial[])[],
+  { wanted, guards }: Trials,
   plan: (amendments: readonly Amendment[]) => Draft,
 ): Draft {
-  let open = wanted.filter(({ length }) => length > 0);
-  if (open.length === 0) return base;
+  // Usually all trials succeed together, so they begin as one batch
+  const batches: (readonly Alternatives[])[] = [wanted.filter(({ length }) => length > 0)].filter(
+    ({ length }) => length > 0,
+  );
+  if (batches.length === 0) return base;
   const before = placementsOf(base.decision, []);
-  const setOf = linkedSets(base.resources);
-  for (let round = 0; round < ROUNDS_MAX && open.length > 0; round += 1) {
-    const trials = open.map(([first]) => first!);
-    const draft = plan(trials.flatMap(({ amendments }) => amendments));
+  let [best, kept]: [Draft, readonly Trial[]] = [base, []];
+  for (let plans = 0; plans < PLANS_MAX && batches.length > 0; plans += 1) {
+    const batch = batches.shift()!;
+    const trials = [...kept, ...batch.map(([first]) => first!)];
+    const draft = plan([...trials.flatMap(({ amendments }) => amendments), ...guards]);
     const after = placementsOf(draft.decision, []);
-    const harmed = new Set(harmedResources(before, after).map(setOf));
-    const pinned = new Set(newPins(base, draft));
+    const placed = new Set(trials.flatMap(({ resources }) => resources));
+    const harmed = new Set([...harmedResources(before, after, placed), ...newPins(base, draft)]);
     const fails = ({ resources, isMet }: Trial): boolean =>
-      resources.some((top) => harmed.has(setOf(top)) || pinned.has(top)) ||
-      !isMet(draft.decision, after);
-    let failed = new Set(trials.filter(fails));
-    if (failed.size === 0 && harmed.size === 0) return draft;
-    // A lack of capacity can stop an unrelated resource, which does not show whose fault it is
-    if (failed.size === 0) failed = new Set(trials.slice(Math.floor(trials.length / 2)));
-    open = open
-      .map((list) => (failed.has(list[0]!) ? list.slice(1) : list))
-      .filter(({ length }) => length > 0);
+      resources.some((top) => harmed.has(top)) || !isMet(draft.decision, after);
+    if (harmed.size === 0 && !trials.some(fails)) [best, kept] = [draft, trials];
+    else batches.unshift(...nextBatches(batch, fails).filter(({ length }) => length > 0));
   }
-  return base;
+  return best;
 }
 
-/** Returns the top-level resources that lose a copy or a primary. */
-function harmedResources(before: Placements, after: Placements): readonly ResourceId[] {
+/** Gives up the trials that have failed. If only other resources suffer, it halves the batch. */
+function nextBatches(
+  batch: readonly Alternatives[],
+  fails: (trial: Trial) => boolean,
+): readonly (readonly Alternatives[])[] {
+  const isGivenUp = ([first]: Alternatives): boolean => batch.length === 1 || fails(first!);
+  const half = Math.ceil(batch.length / 2);
+  if (!batch.some(isGivenUp)) return [batch.slice(0, half), batch.slice(half)];
+  const rest = batch.map((list) => (isGivenUp(list) ? list.slice(1) : list));
+  return [rest.filter(({ length }) => length > 0)];
+}
+
+/** Returns the resources that lose a copy or a primary, or whose primary moves without a trial. */
+function harmedResources(
+  before: Placements,
+  after: Placements,
+  placed: ReadonlySet<ResourceId>,
+): readonly ResourceId[] {
   return [...before].flatMap(([top, was]) => {
-    const is = after.get(top);
-    const hasFewer = was.primitives
-      .entries()
-      .some(([id, nodes]) => (is?.primitives.get(id)?.length ?? 0) < nodes.length);
-    return hasFewer || (is?.promotedOn.length ?? 0) < was.promotedOn.length ? top : [];
+    const { primitives, promotedOn = [] } = after.get(top) ?? {};
+    const hasFewer =
+      promotedOn.length < was.promotedOn.length ||
+      was.primitives
+        .entries()
+        .some(([id, { length }]) => (primitives?.get(id)?.length ?? 0) < length);
+    const isDragged = !placed.has(top) && was.promotedOn.some((node) => !promotedOn.includes(node));
+    return hasFewer || isDragged ? top : [];
   });
 }
 

@@ -95,16 +95,19 @@ export class Attachments {
     const report = segment?.reports.get(node) ?? null;
     if (rank === null || (report !== null && report.state !== "absent")) return rank;
     if (report === null && !address.needsNetwork) return null;
-    const mayAppear = interfaceCreators(this.#cib, address.id).some(
-      (creator) => !isActiveOn(this.#cib, creator, node),
-    );
+    const mayAppear =
+      interfaceCreators(this.#cib, address.id).length > 0 &&
+      !isActiveOn(this.#cib, address.id, node);
     return mayAppear ? null : rank;
   }
 
-  /** True if the node has no carrier for the address, or lacks its network. */
-  lacksLink(address: FloatingAddress, node: NodeName): boolean {
-    const state = this.segmentOf(address)?.reports.get(node)?.state;
-    return state !== "silent" && this.rankOf(address, node) === RANK.detached;
+  /** True if the address cannot start on the node until its network or its carrier returns. */
+  mustWait(address: FloatingAddress, node: NodeName): boolean {
+    if (this.rankOf(address, node) !== RANK.detached) return false;
+    const report = this.segmentOf(address)!.reports.get(node) ?? null;
+    if (report === null || report.state === "absent") return true;
+    const lacksNetwork = report.isFlushed === true && address.needsNetwork;
+    return report.state === "no-carrier" && (lacksNetwork || address.needsCarrier);
   }
 }
 

@@ -7,6 +7,7 @@ import {
   children,
   configurationOf,
   isSingle,
+  isTrue,
   memoized,
   parseIntervalMs,
   plainParameters,
@@ -24,6 +25,8 @@ export interface FloatingAddress extends WatchedAddress {
   readonly top: ResourceId;
   /** True if its agent is known to fail on a node that has no network with this address. */
   readonly needsNetwork: boolean;
+  /** True if its start fails without a carrier. IPv6 needs one to detect duplicates. */
+  readonly needsCarrier: boolean;
   /** The interval of its monitor, or null if it must not be announced. */
   readonly announceEveryMs: number | null;
 }
@@ -88,6 +91,7 @@ function addressOf(configuration: XmlElement, element: XmlElement): FloatingAddr
     nic: nic === "" || hasRules ? null : nic.replace(/:.*/, ""),
     prefixLength: prefixLengthOf(mask.trim()),
     needsNetwork: FINDS_ITS_NETWORK.test(type) && !isPlaced && !hasRules,
+    needsCarrier: ip.includes(":") || isTrue(parameters["check_link_status"] ?? null),
     announceEveryMs: parameters["arp_count"] === "0" ? null : monitorIntervalMs(owners),
   };
 }

@@ -12,17 +12,15 @@ import {
   nodesOf,
   placementsOf,
 } from "@quorate/scheduler";
+import { moveKey } from "../../node-state/attachment-report.ts";
 import {
   type AddressedService,
   addressedServices,
 } from "../../resource-state/addressed-services.ts";
 import { Attachments, detachmentText } from "../../resource-state/attachment.ts";
-import {
-  type FloatingAddress,
-  floatingAddresses,
-} from "../../resource-state/floating-addresses.ts";
+import type { FloatingAddress } from "../../resource-state/floating-addresses.ts";
 import { topOf } from "../../resource-state/related-resources.ts";
-import type { Draft, Trial } from "./rule.ts";
+import type { Draft, Trial, Trials } from "./rule.ts";
 
 interface Situation {
   readonly draft: Draft;
@@ -31,70 +29,100 @@ interface Situation {
   readonly service: AddressedService;
   /** The node on which a part of the service runs, or null. */
   readonly present: NodeName | null;
+  /** True if it has a healthy address or a primary there. */
+  readonly isServing: boolean;
   /** The node that the scheduler has chosen. */
   readonly planned: NodeName;
+  readonly allowsReturn: boolean;
 }
 
-/** Returns, for each service that needs any, its alternatives in the order of preference. */
+const NO_TRIALS: Trials = { wanted: [], guards: [] };
+
 export function trialsOfAttachment(
   draft: Draft,
-  { allowsReturn }: { readonly allowsReturn: boolean },
-): readonly (readonly Trial[])[] {
+  { allowsReturn }: Pick<Situation, "allowsReturn">,
+): Trials {
   const { cib, decision } = draft;
-  if (floatingAddresses(cib).length === 0 || !decision.state.haveQuorum) return [];
+  const services = addressedServices(cib);
+  if (services.length === 0 || !decision.state.haveQuorum) return NO_TRIALS;
   const online = decision.state.nodes.flatMap((one) =>
     one.online && !one.unclean ? one.name : [],
   );
   const attachments = new Attachments(cib, online);
   const hasLeft = attachments.reports.values().some(({ left }) => left.length > 0);
-  if (attachments.isWhole && !hasLeft) return [];
+  if (attachments.isWhole && !hasLeft) return NO_TRIALS;
   const placements = placementsOf(decision);
-  const serving = servingNodes(draft, online);
-  return addressedServices(cib).flatMap((service) => {
+  const running = runningNodes(draft, online);
+  const failed = new Set(decision.state.resources.flatMap((one) => (one.failed ? one.id : [])));
+  const situations = services.flatMap((service): readonly Situation[] => {
     const planned = plannedNode(service, placements);
     if (planned === null) return [];
-    const present = membersOf(service).flatMap((top) => serving.get(top) ?? [])[0] ?? null;
-    const at = { draft, attachments, online, service, present, planned };
-    return [planned === present ? leaving(at) : [...staying(at, allowsReturn), ...steering(at)]];
+    const essentials = [...service.primaries, ...service.addresses.map(({ id }) => id)];
+    const serving = essentials.flatMap((id) => (failed.has(id) ? [] : (running.get(id) ?? [])));
+    const [present = null] = [
+      ...serving,
+      ...service.singles.flatMap((id) => running.get(id) ?? []),
+    ];
+    const place = { present, isServing: serving.length > 0, planned };
+    return [{ draft, attachments, online, service, allowsReturn, ...place }];
   });
+  return {
+    wanted: situations.map((at) =>
+      at.isServing && at.planned === at.present ? leaving(at) : [...staying(at), ...steering(at)],
+    ),
+    guards: situations.flatMap((at) => bansFrom(avoidedNodes(at.planned, at), at)),
+  };
 }
 
 /** Moves a running service, once another node has been better for the grace period. */
 function leaving(at: Situation): readonly Trial[] {
-  const better = at.online.filter((node) => hasOutlasted(node, at.planned, at));
-  return better.length === 0 ? [] : [onlyOn(better, at)];
+  const { online, planned, service, attachments } = at;
+  const isCurrent = (node: NodeName): boolean =>
+    service.primaries.every((clone) => attachments.reports.get(node)!.current.includes(clone));
+  return towards(
+    online.filter((node) => hasOutlasted(node, planned, at) && isCurrent(node)),
+    at,
+  );
 }
 
 /** Chooses a better node for a service that starts or moves anyway. */
 function steering(at: Situation): readonly Trial[] {
   const better = at.online.filter((node) => advantages(node, at.planned, at).length > 0);
-  return better.length === 0 ? [] : [onlyOn(better, at)];
+  return towards(better, at);
 }
 
 /** Keeps a running service from moving to a worse node, or back to one that it had to leave. */
-function staying(at: Situation, allowsReturn: boolean): readonly Trial[] {
-  const { present, planned, service } = at;
-  if (present === null || hasOutlasted(planned, present, at)) return [];
-  const isWorse = advantages(present, planned, at).length > 0;
-  if (!isWorse && (allowsReturn || !wouldReturn(at))) return [];
-  const trial = onlyOn([present], at);
-  if (isWorse) return [trial];
-  const name = service.addresses[0]!.top;
-  const reason =
-    `${name} does not return to ${planned} by itself after a network fault there: ` +
-    `\`quorate resource move ${name} ${planned}\``;
-  return [{ ...trial, amendments: trial.amendments.map((one) => ({ ...one, reason })) }];
+function staying(at: Situation): readonly Trial[] {
+  const { present, planned } = at;
+  const avoided = present === null ? new Map<NodeName, string>() : avoidedNodes(present, at);
+  return avoided.has(planned) ? [trialWithout(avoided, at)] : [];
 }
 
-function wouldReturn({ draft, attachments, service, planned }: Situation): boolean {
-  const { left, oldMoves } = attachments.reports.get(planned)!;
-  if (!service.addresses.some(({ id }) => left.includes(id))) return false;
-  return !movesInForce(draft.cib.root).some(
-    ({ id, kind, node, resource }) =>
-      kind === "prefer" &&
-      node === planned &&
-      !oldMoves.includes(id) &&
-      membersOf(service).includes(topOf(draft.resources, resource)),
+/** Returns the nodes to which the service should not move from `from`, with the reasons. */
+function avoidedNodes(from: NodeName, at: Situation): ReadonlyMap<NodeName, string> {
+  const avoided = new Map<NodeName, string>();
+  for (const node of at.online.filter((one) => one !== from)) {
+    const isWorse = advantages(from, node, at).length > 0;
+    const isBetter = advantages(node, from, at).length > 0;
+    const reason = isWorse ? reasonAgainst(node, from, at) : reasonAgainstReturn(node, at);
+    if (reason !== null && !isBetter) avoided.set(node, reason);
+  }
+  return avoided;
+}
+
+function reasonAgainstReturn(node: NodeName, at: Situation): string | null {
+  const { draft, attachments, service, allowsReturn } = at;
+  const { left, oldMoves } = attachments.reports.get(node)!;
+  if (allowsReturn || !service.addresses.some(({ id }) => left.includes(id))) return null;
+  const moves = movesInForce(draft.cib.root)
+    .filter((move) => move.kind === "prefer" && move.node === node)
+    .filter(({ resource }) => membersOf(service).includes(topOf(draft.resources, resource)));
+  if (moves.some((move) => !oldMoves.includes(moveKey(move)))) return null;
+  const name = moves[0]?.resource ?? membersOf(service)[0]!;
+  const clear = moves.length === 0 ? "" : `\`quorate resource clear ${name}\`, then `;
+  return (
+    `${name} has left ${node} for a network fault, and returns only by ` +
+    `${clear}\`quorate resource move ${name} ${node}\``
   );
 }
 
@@ -118,33 +146,39 @@ function hasOutlasted(node: NodeName, other: NodeName, at: Situation): boolean {
   );
 }
 
-function onlyOn(nodes: readonly NodeName[], at: Situation): Trial {
-  const { service, online } = at;
-  const amendments = online
-    .filter((node) => !nodes.includes(node))
-    .flatMap((node): readonly Amendment[] => {
-      const ban = { node, reason: reasonAgainst(node, nodes[0]!, at) };
-      return [
-        ...service.singles.map((resource) => ({ ...ban, kind: "ban" as const, resource })),
-        ...service.primaries.map((resource) => ({
-          ...ban,
-          kind: "ban-promotion" as const,
-          resource,
-        })),
-      ];
-    });
+function towards(better: readonly NodeName[], at: Situation): readonly Trial[] {
+  if (better.length === 0) return [];
+  const others = at.online.filter((node) => !better.includes(node));
+  const avoided = new Map(others.map((node) => [node, reasonAgainst(node, better[0]!, at)]));
+  return [trialWithout(avoided, at)];
+}
+
+function trialWithout(avoided: ReadonlyMap<NodeName, string>, at: Situation): Trial {
+  const { service } = at;
   return {
-    amendments,
+    amendments: bansFrom(avoided, at),
     resources: membersOf(service),
     isMet(decision, placements) {
       const target = plannedNode(service, placements);
       return (
         target !== null &&
-        nodes.includes(target) &&
+        !avoided.has(target) &&
         service.primaries.every((clone) => mayPromote(clone, target, decision, at))
       );
     },
   };
+}
+
+function bansFrom(avoided: ReadonlyMap<NodeName, string>, { service }: Situation): Amendment[] {
+  return [...avoided].flatMap(([node, reason]) => [
+    ...service.singles.map((resource): Amendment => ({ kind: "ban", resource, node, reason })),
+    ...service.primaries.map((resource): Amendment => ({
+      kind: "ban-promotion",
+      resource,
+      node,
+      reason,
+    })),
+  ]);
 }
 
 function reasonAgainst(node: NodeName, better: NodeName, at: Situation): string {
@@ -168,10 +202,8 @@ function mayPromote(clone: ResourceId, target: NodeName, trial: Decision, at: Si
   const demoted = draft.facts.lastPrimaries
     .filter(({ resource, node }) => isOwn(resource) && online.includes(node))
     .flatMap(({ node }) => (hasOutlasted(target, node, at) ? node : []));
-  const { behind } = attachments.reports.get(target)!;
-  const isCurrent = behind !== null && !behind.includes(clone);
-  const leaves = primaries.includes(at.planned);
-  if (leaves && !isCurrent) return false;
+  const isCurrent = attachments.reports.get(target)!.current.includes(clone);
+  if (primaries.includes(at.planned) && !isCurrent) return false;
   const yielding = [...primaries, ...(isCurrent ? demoted : [])];
   const scores = trial.assignments.flatMap(({ resource, to, promotion }) => {
     const term = promotion?.terms.find(({ source }) => source === "promotion");
@@ -182,30 +214,32 @@ function mayPromote(clone: ResourceId, target: NodeName, trial: Decision, at: Si
   return own >= 0 && scores.every(({ score }) => score <= own);
 }
 
-/** Returns the node of the service's addresses, or of its primary while they wait for that. */
+/** Returns the node of the service's primary, or else of its address or its other members. */
 function plannedNode(service: AddressedService, placements: Placements): NodeName | null {
-  const nodes = [
+  const [node = null] = [
     ...service.primaries.flatMap((top) => placements.get(top)?.promotedOn ?? []),
+    ...service.addresses.flatMap(({ id, top }) => placements.get(top)?.primitives.get(id) ?? []),
     ...service.singles.flatMap((top) =>
       placements.has(top) ? [...nodesOf(placements.get(top)!)] : [],
     ),
   ];
-  return new Set(nodes).size === 1 ? nodes[0]! : null;
+  return node;
 }
 
-/** Maps each top-level resource to the node on which it runs, or on which it is promoted. */
-function servingNodes(
+/** Maps each primitive and its top-level resource to a node on which it runs, or is promoted. */
+function runningNodes(
   { decision, resources }: Draft,
   online: readonly NodeName[],
 ): ReadonlyMap<ResourceId, NodeName> {
   const clones = new Set(decision.state.tree.flatMap((one) => (one.promotable ? one.id : [])));
-  return new Map(
-    decision.state.resources.flatMap(({ id, role, runningOn }) => {
-      const top = topOf(resources, id);
-      const node = runningOn.find((one) => online.includes(one));
-      return node === undefined || (clones.has(top) && role !== "Promoted") ? [] : [[top, node]];
-    }),
-  );
+  const nodes = new Map<ResourceId, NodeName>();
+  for (const { id, role, runningOn } of decision.state.resources) {
+    const top = topOf(resources, id);
+    const node = runningOn.find((one) => online.includes(one));
+    if (node !== undefined && (role === "Promoted" || !clones.has(top)))
+      nodes.set(id, node).set(top, node);
+  }
+  return nodes;
 }
 
 function membersOf({ primaries, singles }: AddressedService): readonly ResourceId[] {

@@ -58,6 +58,13 @@ export interface Trial {
   readonly isMet: (decision: Decision, placements: Placements) => boolean;
 }
 
+export interface Trials {
+  /** Each list has alternatives, of which the first that succeeds is kept. */
+  readonly wanted: readonly (readonly Trial[])[];
+  /** These apply with any trial, and keep it from displacing another service to a worse node. */
+  readonly guards: readonly Amendment[];
+}
+
 /** Values that travel with an operation to its executor. */
 export interface Mark {
   readonly action: ActionId;
