@@ -549,7 +549,7 @@ export const OF_CLUSTER = {
   },
   "detached/node": {
     about: "a node is detached from the network of a floating address",
-    summary: "{cause}, so services with an address there avoid it",
+    summary: "{cause}. Services with an address in that network prefer other nodes",
     remedy: "Check the cable, the switch port and the network settings",
     accept: "possible",
     causes: ["unreachable"],

@@ -14,6 +14,7 @@ import { attachmentLacks } from "../explain/machine-faults.ts";
 import type { NetworkReading, NetworkRequest } from "../io/network-ports.ts";
 import { settle } from "../planning/settle.ts";
 import { attachmentFindings } from "../problems/attachment-findings.ts";
+import { mayChangePlacement } from "../resource-state/attachment.ts";
 import { fakeTaskContext } from "../testbed/fake-task-context.ts";
 import { AttachmentWatch } from "./attachment-watch.ts";
 import { AttributeWriter } from "./attribute-writer.ts";
@@ -198,7 +199,7 @@ describe("a running service", () => {
     run(4);
     expect(where()).toBe("n3");
     expect(health()).toEqual([
-      "warning: each of n1, n2 cannot reach the router on eth1 (10.1.0.0/24), so services with an address there avoid it",
+      "warning: each of n1, n2 cannot reach the router on eth1 (10.1.0.0/24). Services with an address in that network prefer other nodes",
     ]);
   });
 
@@ -627,6 +628,20 @@ describe("announcements", () => {
     run(30);
     expect(announced).toEqual([]);
   });
+});
+
+test("a report causes a decision only if a node is or was detached", () => {
+  const { plug, run, state, replica } = site();
+  const matters = (change: () => void): boolean => {
+    const before = replica.cib;
+    change();
+    run(0.5, { plans: false });
+    expect(replica.cib).not.toBe(before);
+    return mayChangePlacement(before, replica);
+  };
+  expect(matters(() => (state.isRouterUp = false))).toBe(false);
+  expect(matters(() => plug("pulled", "n2"))).toBe(true);
+  expect(matters(() => plug("up", "n2"))).toBe(true);
 });
 
 test("a node knows without quorum that it has lost its carrier", () => {

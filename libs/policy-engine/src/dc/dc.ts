@@ -53,6 +53,8 @@ import { SchedulerTrigger } from "./transition/scheduler-trigger.ts";
 import { withFacts } from "../snapshot/facts.ts";
 import { isClusterStopped } from "../node-state/stopped-cluster.ts";
 import { isProblemNote } from "../problems/store-problems-in-attributes.ts";
+import { ATTACHMENT_ATTRIBUTE } from "../node-state/attachment-report.ts";
+import { mayChangePlacement } from "../resource-state/attachment.ts";
 import { isPrivateNote } from "../node-state/private-attributes.ts";
 import { isDeviceCheckRecord } from "../device-checks/check-schedule.ts";
 import { type RunContext, TransitionController } from "./transition/transition-controller.ts";
@@ -442,6 +444,11 @@ export class Dc {
       case "attribute": {
         if (outcome.error === null) leading.suspectMembers.onAttribute(command, time);
         if (isPrivateNote(command)) break;
+        if (command.name === ATTACHMENT_ATTRIBUTE) {
+          if (mayChangePlacement(before, this.#replica))
+            this.#requestDecision(`the networks of ${command.node} changed`);
+          break;
+        }
         const change = { ...command, dampenMs: command.dampenMs ?? 0 };
         const isStored = outcome.error === null;
         if (isStored && leading.dampening.note(change, before, time.nowMs)) break;

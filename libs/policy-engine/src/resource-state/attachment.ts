@@ -5,7 +5,7 @@
 import type { Cib } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { isInNetwork } from "@quorate/health";
-import { isActiveOn } from "@quorate/replica";
+import { type Replica, isActiveOn } from "@quorate/replica";
 import {
   type AttachmentReport,
   type NetworkReport,
@@ -109,6 +109,12 @@ export class Attachments {
     const lacksNetwork = report.isFlushed === true && address.needsNetwork;
     return report.state === "no-carrier" && (lacksNetwork || address.needsCarrier);
   }
+}
+
+/** False if no node is detached before or after a new report, which then aborts no transition. */
+export function mayChangePlacement(before: Cib, after: Pick<Replica, "cib" | "view">): boolean {
+  const members = after.view.members.map(({ node }) => node);
+  return ![before, after.cib].every((cib) => new Attachments(cib, members).isWhole);
 }
 
 /** Returns how long another node must have been better before a running service moves. */
