@@ -19,6 +19,7 @@ export {
 export {
   NATS_SERVER_REMEDY,
   NATS_VERSION_MIN,
+  isNatsServerOlderThan,
   isOutdatedNatsServer,
   outdatedNatsServerText,
 } from "./nats-version.ts";

@@ -10,8 +10,12 @@ export const NATS_SERVER_REMEDY: string =
 
 /** `version` is, for example, "2.9.10" or "2.11.0-RC.1". False for any other form. */
 export function isOutdatedNatsServer(version: string): boolean {
+  return isNatsServerOlderThan(version, NATS_VERSION_MIN);
+}
+
+export function isNatsServerOlderThan(version: string, other: string): boolean {
   const found = /^(\d+)\.(\d+)\.(\d+)/.exec(version)?.slice(1) ?? [];
-  const least = NATS_VERSION_MIN.split(".");
+  const least = other.split(".");
   const differences = found.map((part, at) => Number(part) - Number(least[at]));
   return (differences.find((difference) => difference !== 0) ?? 0) < 0;
 }

@@ -1078,9 +1078,16 @@ export const OF_NODE = {
   },
   "jetstream-member": {
     summary: "{node}: its nats-server stores no events: it runs, but has not joined JetStream",
-    remedy: "Run `{command}` there, on one node at a time",
+    remedy: "Run `{command}` there, and if that does not help, on each other node, one at a time",
     command: "systemctl restart quorate-nats-server",
     accept: "possible",
+  },
+  "jetstream-replica": {
+    summary: "{node}: its replica of the event stream differs from that of {peer}: it has {cause}",
+    remedy:
+      "There, stop quorate-nats-server, delete /var/lib/quorate-nats/*, and start it. If two nodes report this, do so only on the one with fewer events",
+    accept: "possible",
+    legacy: "none",
   },
   "key/own": {
     summary: "{node} uses another cluster key than {peers}",

@@ -27,7 +27,13 @@ export {
   withoutConsequences,
 } from "./report.ts";
 export type { HealthReport } from "./report.ts";
-export { type BusState, type JetStreamFault, busFindings, keyFindings } from "./rules/bus.ts";
+export {
+  type BusState,
+  type JetStreamFacts,
+  type JetStreamFault,
+  busFindings,
+  keyFindings,
+} from "./rules/bus.ts";
 export { configurationFindings } from "./rules/configuration.ts";
 export {
   fencingSetupFindings,

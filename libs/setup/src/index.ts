@@ -94,7 +94,13 @@ export { WITH_OUTAGE, takeoverObstacles, undoObstacles } from "./takeover/handov
 export type { Obstacle } from "./takeover/handover-obstacles.ts";
 export {
   type JetStreamReport,
+  jetStreamAdmission,
   jetStreamMembership,
   unjoinedServers,
 } from "./jetstream-membership.ts";
 export { COMMENT_LINES, HASH_COMMENTS, SHELL_COMMENTS } from "./config-lines.ts";
+export {
+  type ReplicaComparison,
+  type StreamReplica,
+  compareReplica,
+} from "./jetstream-replicas.ts";

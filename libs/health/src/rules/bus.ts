@@ -21,18 +21,23 @@ export interface BusState {
 /** The local nats-server does not run JetStream, or the other servers do not count it. */
 export type JetStreamFault = "off" | "left-out";
 
-export interface BusFacts {
+export interface JetStreamFacts {
+  readonly jetStreamFault?: JetStreamFault | null;
+  /** How this node's replica of the event stream differs from that of `peer`. */
+  readonly replicaDifference?: { readonly peer: string; readonly cause: string } | null;
+}
+
+export interface BusFacts extends JetStreamFacts {
   readonly bus?: BusState;
   /** Problems with the configuration of the local nats-server. */
   readonly busProblems?: readonly string[];
-  readonly jetStreamFault?: JetStreamFault | null;
 }
 
 /** Nodes switch to a new cluster key one after another, which may take this long. */
 const NEW_KEY_MS = 60_000;
 
 export function* busFindings(node: NodeName, facts: BusFacts): Iterable<Finding> {
-  const { bus, busProblems: [cause] = [], jetStreamFault } = facts;
+  const { bus, busProblems: [cause] = [], jetStreamFault, replicaDifference } = facts;
   if (bus?.connected === false) yield finding("bus-down", { node });
   else if (bus?.usesOwn === false) yield finding("bus", { node, server: bus.ownServer });
   if (cause !== undefined) yield finding("bus-config", { node, cause });
@@ -42,6 +47,7 @@ export function* busFindings(node: NodeName, facts: BusFacts): Iterable<Finding>
   }
   if (jetStreamFault === "off") yield finding("jetstream", { node });
   if (jetStreamFault === "left-out") yield finding("jetstream-member", { node });
+  if (replicaDifference) yield finding("jetstream-replica", { node, ...replicaDifference });
 }
 
 /** If most peers have another key, this node has the wrong one. */

@@ -1,24 +1,37 @@
-/** Asks the nats-servers for their view of JetStream's Raft group. Source: NATS monitoring, JSZ. */
-import type { JetStreamReport } from "@quorate/setup";
+/** Asks the nats-servers for their view of JetStream. Source: NATS monitoring, JSZ. */
+import type { JetStreamReport, StreamReplica } from "@quorate/setup";
 import { z } from "zod";
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { connectSystemAccount } from "./system-account.ts";
 
 const SUBJECT = "$SYS.REQ.SERVER.PING.JSZ";
+const QUESTION = JSON.stringify({ accounts: true, streams: true });
 const ANSWER_MS = 1_000;
 const NS_PER_MS = 1_000_000;
 
 /** `active` is the time in nanoseconds since the peer's last Raft message, or 0 if it sent none. */
 const PEER = z.object({ name: z.string(), active: z.number() });
-const GROUP = z.object({
-  leader: z.string().optional(),
-  cluster_size: z.number(),
-  replicas: z.array(PEER).default([]),
+const GROUP = z.object({ leader: z.string().optional(), replicas: z.array(PEER).default([]) });
+const STREAM = z.object({
+  name: z.string(),
+  cluster: GROUP.default({ replicas: [] }),
+  state: z.object({
+    messages: z.number(),
+    bytes: z.number(),
+    first_seq: z.number(),
+    first_ts: z.string(),
+    last_seq: z.number(),
+    last_ts: z.string(),
+  }),
 });
-const SERVER = z.object({ name: z.string(), ver: z.string() });
 const ANSWER = z.object({
-  server: SERVER,
-  data: z.object({ disabled: z.boolean().default(false), meta_cluster: GROUP.optional() }),
+  server: z.object({ name: z.string(), ver: z.string() }),
+  data: z.object({
+    now: z.string(),
+    disabled: z.boolean().default(false),
+    meta_cluster: GROUP.extend({ cluster_size: z.number() }).optional(),
+    account_details: z.array(z.object({ stream_detail: z.array(STREAM).default([]) })).default([]),
+  }),
 });
 
 /**
@@ -33,9 +46,9 @@ export async function askJetStreamServers(options: {
   try {
     const reports: JetStreamReport[] = [];
     const wait = { strategy: "timer", maxWait: ANSWER_MS } as const;
-    for await (const answer of await connection.requestMany(SUBJECT, "{}", wait)) {
-      const { server, data } = ANSWER.parse(answer.json());
-      if (!data.disabled) reports.push(reportOf(server, data.meta_cluster));
+    for await (const answer of await connection.requestMany(SUBJECT, QUESTION, wait)) {
+      const parsed = ANSWER.parse(answer.json());
+      if (!parsed.data.disabled) reports.push(reportOf(parsed));
     }
     return reports;
   } finally {
@@ -43,20 +56,36 @@ export async function askJetStreamServers(options: {
   }
 }
 
-function reportOf(
-  { name: server, ver: version }: z.infer<typeof SERVER>,
-  group: z.infer<typeof GROUP> | undefined,
-): JetStreamReport {
+function reportOf({ server: { name, ver }, data }: z.infer<typeof ANSWER>): JetStreamReport {
   // A server without a cluster leads itself
-  if (group === undefined) return { server, version, leader: server, groupSize: 1, followers: [] };
-  const followers = group.replicas
-    .filter(({ active }) => active > 0)
-    .map(({ name, active }) => ({ server: name, silentMs: active / NS_PER_MS }));
+  const group = data.meta_cluster ?? { leader: name, cluster_size: 1, replicas: [] };
+  const streams = data.account_details.flatMap((account) => account.stream_detail);
   return {
-    server,
-    version,
+    server: name,
+    version: ver,
     leader: group.leader || null,
     groupSize: group.cluster_size,
-    followers,
+    followers: followersOf(group),
+    peers: group.replicas.map((peer) => peer.name),
+    replicas: streams.map((stream) => replicaOf(stream, Date.parse(data.now))),
   };
+}
+
+function replicaOf({ name, cluster, state }: z.infer<typeof STREAM>, nowMs: number): StreamReplica {
+  return {
+    stream: name,
+    leader: cluster.leader || null,
+    followers: followersOf(cluster),
+    messages: state.messages,
+    bytes: state.bytes,
+    first: { sequence: state.first_seq, ageMs: nowMs - Date.parse(state.first_ts) },
+    last: { sequence: state.last_seq, ageMs: nowMs - Date.parse(state.last_ts) },
+    lastStoredAtMs: Date.parse(state.last_ts),
+  };
+}
+
+function followersOf({ replicas }: z.infer<typeof GROUP>): JetStreamReport["followers"] {
+  return replicas
+    .filter(({ active }) => active > 0)
+    .map(({ name, active }) => ({ server: name, silentMs: active / NS_PER_MS }));
 }

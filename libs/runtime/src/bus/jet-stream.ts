@@ -61,7 +61,7 @@ export interface EventStreamOptions {
 }
 
 const TIMEOUT_MS = 2_000;
-const MAX_AGE_MS = 7 * 86_400_000;
+export const EVENT_AGE_MS_MAX: number = 7 * 86_400_000;
 const MAX_BYTES = 256 * 1_048_576;
 /**
  * Every server keeps the message ids of this window in memory. The window only has to outlast an
@@ -219,7 +219,7 @@ function streamConfig(
     retention: "limits",
     storage: "file",
     num_replicas: copiesFor(options.servers),
-    max_age: nanos(options.maxAgeMs ?? MAX_AGE_MS),
+    max_age: nanos(options.maxAgeMs ?? EVENT_AGE_MS_MAX),
     max_bytes: options.maxBytes ?? MAX_BYTES,
     duplicate_window: nanos(DUPLICATE_WINDOW_MS),
   };

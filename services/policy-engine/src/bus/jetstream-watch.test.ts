@@ -15,7 +15,8 @@ function watched() {
     async askServers() {
       state.asks += 1;
       const followers = state.isMember ? [{ server: "b", silentMs: 500 }] : [];
-      return ["a", "b"].map((server) => ({ server, leader: "a", groupSize: 3, followers }));
+      const group = { version: "2.10.27", leader: "a", groupSize: 3, peers: ["b", "c"] };
+      return ["a", "b"].map((server) => ({ server, ...group, followers, replicas: [] }));
     },
     server: { take: async () => void (state.restarts += 1) },
     clock: { nowMs: () => nowMs },

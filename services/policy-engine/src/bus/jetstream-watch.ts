@@ -9,6 +9,7 @@ import { reasonOf } from "@quorate/core";
 import type { JetStreamFault } from "@quorate/health";
 import type { Clock, JetStreamProbe, Logger } from "@quorate/runtime";
 import { type JetStreamReport, jetStreamMembership } from "@quorate/setup";
+import { LazyPoll } from "./lazy-poll.ts";
 import type { BusServer } from "./reload-nats-server.ts";
 
 export interface JetStreamWatchOptions {
@@ -45,7 +46,6 @@ export function watchJetStream(options: JetStreamWatchOptions): () => JetStreamF
   let running: ServerProcess | null = null;
   /** If one restart does not help, the cause is not the race, and needs an administrator. */
   let hasRestarted = false;
-  let dueAtMs = Number.NEGATIVE_INFINITY;
 
   async function check(): Promise<void> {
     const found = await probe();
@@ -83,17 +83,16 @@ export function watchJetStream(options: JetStreamWatchOptions): () => JetStreamF
     await server.take("restart");
   }
 
-  async function poll(): Promise<void> {
-    dueAtMs = Number.POSITIVE_INFINITY;
+  const poll = new LazyPoll(clock, async () => {
     await check().catch((error: unknown) => {
       log.warn({ why: reasonOf(error) }, "cannot ensure that nats-server has joined JetStream");
     });
     const isSuspect = fault === null && (running?.failedChecks ?? 0) > 0;
-    dueAtMs = clock.nowMs() + (fault === "off" || isSuspect ? FAULT_POLL_MS : POLL_MS);
-  }
+    return fault === "off" || isSuspect ? FAULT_POLL_MS : POLL_MS;
+  });
 
   return () => {
-    if (clock.nowMs() >= dueAtMs) void poll();
+    poll.runIfDue();
     return fault;
   };
 }

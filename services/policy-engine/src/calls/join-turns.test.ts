@@ -11,6 +11,8 @@ function cluster(nodes: string[]) {
     leader: "n1",
     groupSize: state.listed.length,
     followers: server === "n1" ? state.followers.map((one) => ({ server: one, silentMs: 1 })) : [],
+    peers: server === "n1" ? state.followers : [],
+    replicas: [],
   });
   const askServers = { call: async () => state.members.map(reportOf) };
   const turns = new JoinTurns({

@@ -1,5 +1,6 @@
 /** Startup, step 2: loads the cluster key, configures the local nats-server and connects to it. */
-import type { BusState, JetStreamFault } from "@quorate/health";
+import { eventStreamName } from "@quorate/core";
+import type { BusState, JetStreamFacts } from "@quorate/health";
 import {
   type Bus,
   askJetStreamServers,
@@ -10,6 +11,8 @@ import {
   probeJetStream,
 } from "@quorate/runtime";
 import { type BusConfigSync, createBusConfigSync } from "../bus/bus-config-sync.ts";
+import { watchAdmission } from "../bus/jetstream-admission.ts";
+import { watchReplica } from "../bus/jetstream-replica-watch.ts";
 import { watchJetStream } from "../bus/jetstream-watch.ts";
 import { askSystemd, createBusServer } from "../bus/reload-nats-server.ts";
 import type { StartOptions } from "./start-options.ts";
@@ -21,7 +24,8 @@ export interface BusConnection {
   /** Null unless the cluster is configured with `secure: true`. */
   readonly busConfig: BusConfigSync | null;
   readonly busState: () => BusState;
-  readonly jetStreamFault: () => JetStreamFault | null;
+  /** Also starts the checks of JetStream that are due. */
+  readonly jetStream: () => JetStreamFacts;
   readonly askServers: () => ReturnType<typeof askJetStreamServers>;
 }
 
@@ -71,15 +75,16 @@ export async function connectBus(
   const isManaged = config.secure && config.nats.user === "";
   const askServers: BusConnection["askServers"] = () =>
     askJetStreamServers({ server: ownServer(), paths });
-  const watch = watchJetStream({
-    node: config.node,
-    probe: () => probeJetStream({ server: ownServer(), paths }),
-    askServers,
-    // A server that was started by hand could only be reloaded, which repairs nothing
-    server: { take: askSystemd },
-    clock,
-    log,
-  });
-  const jetStreamFault = isManaged ? watch : () => null;
-  return { bus, ring, busConfig, busState, jetStreamFault, askServers };
+  // A server that was started by hand could only be reloaded, which repairs nothing
+  const parts = { node: config.node, askServers, server: { take: askSystemd }, clock, log };
+  const probe = () => probeJetStream({ server: ownServer(), paths });
+  const fault = watchJetStream({ ...parts, probe });
+  const admit = watchAdmission({ ...parts, nodes: () => live.present.nodes });
+  const difference = watchReplica({ ...parts, stream: eventStreamName(config.cluster) });
+  const jetStream = (): JetStreamFacts => {
+    if (!isManaged) return {};
+    admit();
+    return { jetStreamFault: fault(), replicaDifference: difference() };
+  };
+  return { bus, ring, busConfig, busState, jetStream, askServers };
 }

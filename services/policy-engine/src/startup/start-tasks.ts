@@ -43,7 +43,7 @@ import { readNetwork, writeDurable, writeNetwork } from "@quorate/runtime";
 import type { HostKeyPorts, NetworkFilePorts, PatrolPorts } from "@quorate/policy-engine";
 
 export interface TaskParts
-  extends RollingParts, Pick<BusConnection, "busConfig" | "busState" | "jetStreamFault"> {
+  extends RollingParts, Pick<BusConnection, "busConfig" | "busState" | "jetStream"> {
   readonly loop: PolicyLoop;
   readonly patrol: PatrolPorts;
   readonly checkReadiness: CheckReadiness;
@@ -61,7 +61,7 @@ export interface StartedTasks {
 
 export function startTasks(options: StartOptions, parts: TaskParts): StartedTasks {
   const { config, live, clock, log, shutdown } = options;
-  const { loop, busConfig, busState, jetStreamFault, askGateway: ask } = parts;
+  const { loop, busConfig, busState, jetStream, askGateway: ask } = parts;
   const { node } = config;
   const { engine } = loop;
   const disk = createDiskWatch({ path: config.paths.data, node, log });
@@ -80,7 +80,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
     ),
     bus: busState(),
     busProblems: busConfig?.problems() ?? [],
-    jetStreamFault: jetStreamFault(),
+    ...jetStream(),
     configErrors: readConfigProblems(config.paths),
     unitProblems: readUnitProblems(config.paths.run),
     pacemaker: pacemaker(),
