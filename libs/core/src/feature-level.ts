@@ -97,6 +97,8 @@ export const GUARDED_SNAPSHOTS_LEVEL = 10;
 export const FAILED_STOP_LEVEL = 10;
 /** From this level on, every node reads the mark `status-only` in the result of a device check. */
 export const STATUS_ONLY_LEVEL = 10;
+/** One of two nodes that has no carrier to its clients fences only in a second round. */
+export const SECOND_ROUND_LEVEL = 10;
 /** From this level on, replicas refuse a change of the CIB that adds a node (ADR 0022). */
 export const FIXED_NODES_LEVEL = 10;
 /** From this level on, a view records the identity of each member's machine (ADR 0022). */

@@ -15,6 +15,7 @@ import type { Dc } from "./dc/dc.ts";
 import type { PlugRecorder } from "./device-checks/plug-recorder.ts";
 import type { EngineEffect, EngineInput } from "./io/engine-io.ts";
 import type { EngineConfig } from "./io/engine-config.ts";
+import type { CarrierSource } from "./io/local-observations.ts";
 import type { StoredIdentity } from "./io/store-identity.ts";
 import { membersOf } from "./consensus/member-identity.ts";
 import type { RecoveryPlan } from "./consensus/recovery.ts";
@@ -95,6 +96,11 @@ export class Engine {
     config.witnesses = witnesses;
     this.electorate.setListedNodes(voters, isOfCluster);
     this.#parts.witness = new Witness(config.node, witnesses);
+  }
+
+  /** Names the source that the fence race of two nodes reads when the peer falls silent. */
+  setCarrierSource(source: CarrierSource): void {
+    this.#parts.observations.carrier = source;
   }
 
   // Queries.

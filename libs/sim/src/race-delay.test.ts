@@ -131,6 +131,17 @@ test.each([
   expect(pair.stage.world.power.commands.filter(({ target }) => target === "n1")).toEqual([]);
 });
 
+test("a node without a carrier spends no time on a dead device in the second round", () => {
+  const { stage, n1, n2 } = cluster({ layout: "levels" });
+  const { power, queue, pauseToleranceMs } = stage.world;
+  n1.engine.setCarrierSource({ hasLostCarrier: true });
+  power.destroy(power.plan.devices[0].id);
+  const deadlineMs = queue.nowMs + pauseToleranceMs;
+  n2.crash();
+  stage.await("n1 is not alone", 150_000, isIn(n1, "sole-voter"));
+  expect(Math.floor((queue.nowMs - deadlineMs) / 5_000) * 5).toBe(40);
+});
+
 test("a pause of one node does not shorten the tolerance for the other", () => {
   const { stage, n1, n2 } = cluster({ pauseToleranceMs: 10_000 });
   const pause = { stopsClock: false, buffered: 2_000, readsFirst: true };

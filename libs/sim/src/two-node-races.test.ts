@@ -180,14 +180,16 @@ function endDrill(site: ScriptedSite): void {
   site.send({ kind: "drill", change: { kind: "end", id: "d", ...verdict } });
 }
 
+/** The target of a drill does not fence, and a DC that is unsure of it takes the second round. */
+const DRILL = { lastsMs: 85_000 };
 /** Each change moves the deadline by one race delay. */
 const DEADLINE_CHANGES = [
   { name: "a longer tolerance", change: tolerate("20s") },
   { name: "a shorter tolerance", before: tolerate("20s"), change: tolerate("10s") },
   { name: "an announced pause", change: announce("20000ms/a") },
   { name: "a cancelled pause", before: announce("21000ms/a"), change: announce(null) },
-  { name: "a drill's hold", change: holdFor(20_000) },
-  { name: "the end of a drill", before: holdFor(21_000), change: endDrill },
+  { name: "a drill's hold", change: holdFor(20_000), ...DRILL },
+  { name: "the end of a drill", before: holdFor(21_000), change: endDrill, ...DRILL },
 ];
 
 /** Cuts the link when the DC's next entry has got this far. */
@@ -209,13 +211,13 @@ test.each(
   ),
 )(
   "one node survives a split just after DC $dc has $stage $name",
-  ({ before, change, stage, dc }) => {
+  ({ before, change, stage, dc, lastsMs = 45_000 }) => {
     const site = pair(dc);
     before?.(site);
     site.run(1_000);
     change(site);
     splitWhen(site, stage);
-    site.run(45_000);
+    site.run(lastsMs);
     expect(site.offs).toHaveLength(1);
   },
 );

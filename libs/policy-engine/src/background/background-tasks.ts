@@ -74,6 +74,7 @@ export class BackgroundTasks {
       ...(ports.networks ?? { watch: () => {}, announce: () => {} }),
       checkReplication: ports.checkReplication,
     });
+    context.engine.setCarrierSource?.(this.attachment);
     this.handover = new DeliveryHandover(context, this.attributes);
     this.alarms = new AlarmWatch(context, {
       ...ports.alarms,

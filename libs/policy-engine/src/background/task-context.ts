@@ -6,6 +6,7 @@ import type { MembershipReport } from "@quorate/membership";
 import type { RaftStatus } from "@quorate/raft";
 import type { CommandOutcome } from "@quorate/replica";
 import type { PlugRecorder } from "../device-checks/plug-recorder.ts";
+import type { CarrierSource } from "../io/local-observations.ts";
 import type { CommandDraft } from "../io/request-command.ts";
 import type { RefusalSource } from "../problems/reported-holds.ts";
 
@@ -22,6 +23,7 @@ export interface TaskContext {
     readonly isInTransition?: boolean;
     readonly plugs?: Pick<PlugRecorder, "onRequest" | "onReply">;
     readonly report: MembershipReport | null;
+    readonly setCarrierSource?: (source: CarrierSource) => void;
   };
   readonly timers: Timers;
   readonly log: Log;

@@ -28,7 +28,7 @@ import {
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import { deviceQueryTimeoutMs } from "../fence-state/device-query-timeout.ts";
 import { FENCING_PAUSE_MS_MAX } from "../fence-state/fence-planning.ts";
-import type { NodeRaceDelay } from "../fence-state/race-head-start.ts";
+import { FIRST_ROUND_FACTOR, type NodeRaceDelay } from "../fence-state/race-head-start.ts";
 import { type BudgetWarning, type FenceBudget, fencingBudgets } from "./fence-budget.ts";
 
 /** The failure detection settings from quorate.yaml. */
@@ -72,6 +72,11 @@ export interface FailoverBudget {
    * cluster is in two-node mode.
    */
   readonly raceDelayMs?: number;
+  /**
+   * How much longer that node waits if it has no carrier to its clients. The totals exclude this
+   * time. Absent unless the cluster is in two-node mode.
+   */
+  readonly secondRoundMs?: number;
   /** The delay of each of the two nodes. Absent if the configuration sets other delays. */
   readonly raceDelays?: readonly NodeRaceDelay[];
   /**
@@ -129,7 +134,7 @@ export function failoverBudget(source: BudgetSource): FailoverBudget {
     noticeMs,
     pauseToleranceMs,
     ...(afterRebootMs > 0 ? { afterRebootMs } : {}),
-    ...(isPeerFailover ? { raceDelayMs, deviceWaitMs } : {}),
+    ...(isPeerFailover ? { raceDelayMs, deviceWaitMs, secondRoundMs: firstRoundMs(source) } : {}),
     ...(isPeerFailover && raceDelays !== undefined && !setsRaceDelay(source) ? { raceDelays } : {}),
   };
   return { ...waits, fencing: fencing.nodes, groups, warnings: fencing.warnings };
@@ -157,6 +162,17 @@ function longestRaceDelayMs(source: BudgetSource): number | null {
   const deviceMs = Math.max(0, ...[one, other].flatMap((node) => raceDelayRangeMs(cib, node)));
   const peersTurnMs = (hasDelays ? priorityMs : ownMs) + deviceMs;
   return observesMs[0] + observesMs[1] + peersTurnMs + ownMs;
+}
+
+/** The time until the second round of two-node/race-turn.ts, without the lag after a reboot. */
+function firstRoundMs({ cib, nodes, twoNodes, settings }: BudgetSource): number {
+  const leastMs = Math.max(twoNodes?.raceDelayMs ?? 0, clusterValue(cib, "priority-fencing-delay"));
+  const offsMs = nodes.map((node) => {
+    const measuredMs = settings.raceDelays?.find((delay) => delay.node === node)?.maxMs ?? 0;
+    const deviceMs = Math.max(0, ...raceDelayRangeMs(cib, node));
+    return observationMs(cib, node) + deviceMs + Math.max(leastMs, measuredMs);
+  });
+  return FIRST_ROUND_FACTOR * offsMs.reduce((sum, ms) => sum + ms, 0);
 }
 
 /**

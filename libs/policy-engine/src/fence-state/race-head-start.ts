@@ -8,6 +8,11 @@ import { type MeasuredOff, measuredOff } from "./off-times.ts";
 
 /** The head start without measurements. Power switches and BMCs act within seconds. */
 export const RACE_DELAY_MS = 10_000;
+/**
+ * The first round lasts for this many times the sum of both delays. A DC that cannot know its role
+ * fences only after that sum, and needs time for its queries and its `off`.
+ */
+export const FIRST_ROUND_FACTOR = 2;
 /** Beyond this delay, the margin over a slow `off` is only `RACE_DELAY_MS`. */
 const FULL_MARGIN_MS_MAX = 30_000;
 /** Covers the difference between the deadlines of the two nodes, and a busy winner. */

@@ -3,11 +3,17 @@ import type { MonotonicMs } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { RaftStatus } from "@quorate/raft";
 
+export interface CarrierSource {
+  /** True while this node has no carrier to its clients. */
+  readonly hasLostCarrier: boolean;
+}
+
 export class LocalObservations {
   raft: RaftStatus;
   /** The latest membership report, or null before the first. */
   report: MembershipReport | null = null;
   tickedAtMs: MonotonicMs = 0;
+  carrier: CarrierSource = { hasLostCarrier: false };
   #listeningSinceMs: MonotonicMs | null = null;
 
   constructor(raft: RaftStatus) {

@@ -70,6 +70,8 @@ export interface WatchRound {
   readonly suspect: Suspect;
   /** True if this node must lose the race, and therefore needs answers before it may fence. */
   readonly yields: boolean;
+  /** True if this node waits for the second round, and must know by then which devices are dead. */
+  readonly isLate: boolean;
   /** The state at the end of the log. */
   readonly replica: Replica;
   readonly authority: Authority;
@@ -255,11 +257,11 @@ export class DeviceWatch {
   }
 
   /** Returns how long a query may take without delaying the fencing. 0: do not ask. */
-  #limitMs(step: Step, { suspect: { leftMs }, yields }: WatchRound): number {
+  #limitMs(step: Step, { suspect: { leftMs }, yields, isLate }: WatchRound): number {
     const showsPower = step.devices.some(canConfirm);
     if (step.action === "none") return 0;
     // A query that is cut short would only discard the previous answer
-    if (!yields) return showsPower && leftMs > (step.answer?.tookMs ?? 0) ? leftMs : 0;
+    if (!yields) return (showsPower || isLate) && leftMs > (step.answer?.tookMs ?? 0) ? leftMs : 0;
     const level = this.#answering;
     if (level === undefined || level.includes(step)) return Number.POSITIVE_INFINITY;
     // A dead device would block the queries of the level that answers

@@ -11,7 +11,7 @@ import {
   parseScore,
   readNvpairs,
 } from "@quorate/cib";
-import type { NodeName, ResourceId } from "@quorate/core";
+import { type NodeName, type ResourceId, SECOND_ROUND_LEVEL } from "@quorate/core";
 import {
   type FenceLevel,
   hasRaceDelays,
@@ -70,6 +70,8 @@ export interface Setback {
 export interface Race {
   readonly own: RaceRole;
   readonly peer: RaceRole;
+  /** False while the peer may run a release that does not allow for a second round. */
+  readonly hasSecondRound: boolean;
   /** The drill that holds fencing. Its target's wait ends first, whatever the roles are. */
   readonly drillId?: string | undefined;
 }
@@ -88,6 +90,7 @@ export function raceOf(replica: Replica, { node, peer }: Opponents): Race {
   return {
     own: raceRole(replica, { node, peer }),
     peer: raceRole(replica, { node: peer, peer: node }),
+    hasSecondRound: replica.featureLevel >= SECOND_ROUND_LEVEL,
   };
 }
 

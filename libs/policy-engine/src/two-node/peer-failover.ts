@@ -33,7 +33,7 @@ import { LogEnd } from "./log-end.ts";
 import { type FenceEnded, PeerFencing, peerFencePlan } from "./peer-fencing.ts";
 import { type Possibilities, PossibleRaces } from "./possible-races.ts";
 import { RaceDelay } from "./race-delay.ts";
-import { mustYield, turnDelayMs } from "./race-turn.ts";
+import { type Contest, mustYield, secondRound, turnDelayMs } from "./race-turn.ts";
 import { type Loss, peerFailoverEntries } from "./peer-failover-entries.ts";
 import { UnreportedFailures } from "./unreported-failures.ts";
 
@@ -71,6 +71,8 @@ interface Wait {
   readonly delay: RaceDelay;
   /** When the record's deadline passed, and how long the peer had been silent by then. */
   overdue: Pick<Loss, "atMs" | "silentMs"> | null;
+  /** True if this node had no carrier while the peer was silent. Final once `overdue` is set. */
+  hasLostCarrier: boolean;
 }
 
 export interface PeerFailoverProgress {
@@ -79,6 +81,8 @@ export interface PeerFailoverProgress {
   readonly suspect: Suspect | null;
   /** Why the peer, which is overdue, could not be fenced so far. */
   readonly failure: string | null;
+  /** True if this node lets its peer fence first, because it had no carrier to its clients. */
+  readonly yieldsForCarrier: boolean;
 }
 
 export class PeerFailover {
@@ -97,6 +101,7 @@ export class PeerFailover {
   #failure: { readonly count: number; readonly detail: string } | null = null;
   /** Why no fence device answers, once that alone keeps this node from fencing. */
   #outage: string | null = null;
+  #yieldsForCarrier = false;
 
   constructor(context: TwoNodeContext, distrusted: DistrustedDevices) {
     this.#context = context;
@@ -118,7 +123,8 @@ export class PeerFailover {
 
   get progress(): PeerFailoverProgress {
     const failure = this.#outage ?? this.#failure?.detail ?? null;
-    return { isFencing: this.ignoresPeer, suspect: this.#suspect, failure };
+    const yieldsForCarrier = this.#yieldsForCarrier;
+    return { isFencing: this.ignoresPeer, suspect: this.#suspect, failure, yieldsForCarrier };
   }
 
   /** The peer until this node tries to fence it, or null while a DC is in charge of the peer. */
@@ -199,12 +205,14 @@ export class PeerFailover {
       return;
     }
     if (this.#wait?.record.episode !== record.episode) {
-      this.#wait = { record, delay: new RaceDelay(), overdue: null };
-      this.#wait.delay.postpone(liveness.nowMs);
+      this.#wait = { record, delay: new RaceDelay(), overdue: null, hasLostCarrier: false };
+      this.#wait.delay.postponeRace(liveness.nowMs);
     }
     const wait = this.#wait;
     wait.record = record;
     const silentMs = record.symptom === "silent" ? record.silentMs : null;
+    if (silentMs !== null && wait.overdue === null)
+      wait.hasLostCarrier ||= observations.carrier.hasLostCarrier;
     if (record.leftMs === 0) wait.overdue ??= { atMs: wallMs, silentMs };
   }
 
@@ -221,11 +229,12 @@ export class PeerFailover {
       // Every election opens a record, and needs no decision
       if (wait.record.isUnresponsive) this.#order.request(peer, this.#logEnd.state, time);
       if (this.canFence(peer)) return this.#countDown(wait, time);
-      wait.delay.postpone(this.#context.liveness.nowMs);
+      wait.delay.postponeRace(this.#context.liveness.nowMs);
     }
     this.#context.liveness.setPeerAllowances(null);
     this.#suspect = null;
     this.#outage = null;
+    this.#yieldsForCarrier = false;
     this.#devices.stop();
   }
 
@@ -233,40 +242,54 @@ export class PeerFailover {
     return this.mayAct() && this.#tacticsFor(peer).plan.length > 0;
   }
 
-  #countDown({ record: { node: peer }, delay }: Wait, time: Time): void {
+  #countDown({ record: { node: peer }, delay, hasLostCarrier }: Wait, time: Time): void {
     const { nowMs } = time;
     const { config, liveness, out } = this.#context;
     const devices = this.#devices;
     const { plan, races, allowances, hasIntent } = this.#tacticsFor(peer);
-    liveness.setPeerAllowances({ allowances, takes: mustYield(races) ? "latest" : "earliest" });
+    const { deadTimeMs } = config;
+    const hasOneDeadline = allowances.length <= 1;
+    const contest: Contest = { races, hasOneDeadline, hasLostCarrier, deadTimeMs };
+    liveness.setPeerAllowances({ allowances, takes: mustYield(contest) ? "latest" : "earliest" });
     const heldMs = liveness.drillTimer.leftMs(this.#logEnd.state.drills.current, peer, nowMs);
     if (heldMs > 0) {
       this.#suspect = { ...liveness.of(peer)!, leftMs: heldMs };
-      return delay.postpone(liveness.nowMs);
+      return delay.postponeRace(liveness.nowMs);
     }
     if (hasIntent && this.#failure === null) liveness.setEvidence(peer, "it was being fenced");
     const record = liveness.of(peer)!;
     devices.follow(record, plan, this.#logEnd.state);
-    const yields = mustYield(races) && record.endedBy === null;
+    const yields = mustYield(contest) && record.endedBy === null;
     const hasStalled = devices.takeStall();
     if (yields && (hasStalled || !devices.isAnswering)) delay.postpone(liveness.nowMs);
-    const delayMs = turnDelayMs(races, devices.setback, {
+    const delayMs = turnDelayMs(contest, devices.setback, {
       isOrderly: record.symptom === "silent" && record.hold === null && this.#failure === null,
-      deadTimeMs: config.deadTimeMs,
+      deadTimeMs,
       queryMs: devices.slowestRoundMs,
     });
-    const leftMs = delay.leftMs(record, delayMs, liveness.nowMs);
+    const turn = { delayMs, secondRound: secondRound(contest) };
+    const leftMs = delay.leftMs(record, turn, liveness.nowMs);
+    // The peer does not allow for the time that a late node could spend on a dead device
+    const isLate = hasLostCarrier && turn.secondRound !== null && record.endedBy === null;
+    this.#noteCarrier(peer, isLate);
     const suspect = { ...record, leftMs };
     const isRacing = yields && record.leftMs === 0;
     this.#suspect = suspect;
     this.#noteOutage(peer, isRacing ? devices.failure : null);
     const isDue = leftMs === 0 && (!yields || devices.isCurrent(nowMs));
     if (isDue && liveness.isCondemned(peer) && this.#order.isOrderedFor(this.#logEnd.state.cib))
-      return this.#fence(suspect, mustYield(races) ? devices.usableLevels : plan, time);
+      return this.#fence(suspect, mustYield(contest) || isLate ? devices.usableLevels : plan, time);
     if (record.symptom !== "silent" && !isRacing) return;
-    const round = { suspect, yields, replica: this.#logEnd.state, authority: this.#authority };
+    const replica = this.#logEnd.state;
+    const round = { suspect, yields, isLate, replica, authority: this.#authority };
     const request = devices.nextQuery(round, nowMs);
     if (request !== null) out.effect({ kind: "fenceRequest", gateway: config.node, request });
+  }
+
+  #noteCarrier(peer: NodeName, yields: boolean): void {
+    const message = "this node has no carrier to its clients; letting the peer fence first";
+    if (yields && !this.#yieldsForCarrier) this.#context.out.log("warn", message, { node: peer });
+    this.#yieldsForCarrier = yields;
   }
 
   #noteOutage(peer: NodeName, detail: string | null): void {

@@ -109,11 +109,13 @@ function messageOf(phase: TwoNodePhase, facts: TwoNodeFacts, leftMs: number): st
         `${node} waits for ${peer}, which may have newer data. Start ${peer}, or repair the ` +
         `network. If ${peer} is gone for good, run: quorate recover`
       );
-    case "suspecting":
-      return suspect === null
-        ? `${node} has lost contact with ${peer}`
-        : `${peer} does not respond, and will be fenced in ${secondsText(leftMs)}` +
-            (note === null ? "" : ` (${note})`);
+    case "suspecting": {
+      if (suspect === null) return `${node} has lost contact with ${peer}`;
+      const carrier = `${node} had no carrier to its clients, so it lets ${peer} fence first`;
+      const why = note ?? (facts.yieldsForCarrier ? carrier : null);
+      const text = `${peer} does not respond, and will be fenced in ${secondsText(leftMs)}`;
+      return why === null ? text : `${text} (${why})`;
+    }
     case "fencing":
       return `${node} is fencing ${peer} in order to continue alone`;
     case "fence-failed":

@@ -89,8 +89,9 @@ export const SPLIT_MUTATIONS: readonly DirectedMutation[] = [
     fault: "the race delay is added although the fence device has different delays",
     patch: () =>
       replace(RaceDelay, "leftMs", (original) => {
-        return function (this: RaceDelay, peer, _delayMs, nowMs) {
-          return original.call(this, peer, peer.node === "n1" ? RACE_DELAY_MS : 0, nowMs);
+        return function (this: RaceDelay, peer, turn, nowMs) {
+          const delayMs = peer.node === "n1" ? RACE_DELAY_MS : 0;
+          return original.call(this, peer, { ...turn, delayMs }, nowMs);
         };
       }),
     scenario: scenarios.splitWithDeviceDelay,

@@ -70,8 +70,8 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
         RaceDelay,
         "leftMs",
         (original) =>
-          function (this: RaceDelay, node, _delayMs, nowMs) {
-            return original.call(this, node, 0, nowMs);
+          function (this: RaceDelay, node, _turn, nowMs) {
+            return original.call(this, node, { delayMs: 0, secondRound: null }, nowMs);
           },
       ),
   },

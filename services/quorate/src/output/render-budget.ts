@@ -52,12 +52,15 @@ function noticeRows(noticeMs: number, pauseToleranceMs: number): readonly Row[] 
 }
 
 function raceRows(budget: FailoverBudget): readonly Row[] {
-  const { raceDelayMs = 0, deviceWaitMs = 0, raceDelays = [] } = budget;
+  const { raceDelayMs = 0, deviceWaitMs = 0, raceDelays = [], secondRoundMs } = budget;
   const waits = [
     { label: "Until its fence devices have answered", ms: deviceWaitMs },
     { label: "Until the other node fences it", ms: raceDelayMs },
   ].filter(({ ms }) => ms > 0);
   if (waits.length === 0) return [];
+  const lateRows = (lateMs: number): readonly Row[] => [
+    [`  ${spanText(lateMs)} more for a node that has no carrier to its clients`, ""],
+  ];
   return [
     ...waits.map(({ label, ms }): Row => [label, spanText(ms)]),
     ["  two nodes: usually only the node with less at stake waits, for its own delay", ""],
@@ -68,6 +71,7 @@ function raceRows(budget: FailoverBudget): readonly Row[] {
           : `its power-off took ${spanText(timedOffMs)}`;
       return [`  ${node} usually waits ${spanText(usualMs)}: ${evidence}`, ""];
     }),
+    ...(secondRoundMs === undefined ? [] : lateRows(secondRoundMs)),
   ];
 }
 
