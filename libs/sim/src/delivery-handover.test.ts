@@ -1,9 +1,11 @@
 /** The delivery to a recipient moves to a node that reaches it, whichever node is the DC. */
+import { HANDOVER_LEVEL } from "@quorate/core";
 import { expect, test } from "vitest";
 import { World } from "./world.ts";
 
-function cluster() {
-  const world = new World({ seed: 1, nodes: 3, groups: 1, mutation: null, backgroundTasks: true });
+function cluster(foundingLevel?: number) {
+  const usual = { seed: 1, nodes: 3, groups: 1, mutation: null, backgroundTasks: true };
+  const world = new World({ ...usual, foundingLevel });
   const nodes = [...world.nodes.values()];
   const run = (forMs: number): void => world.run(world.queue.nowMs + forMs);
   for (const node of nodes) node.powerOn();
@@ -50,6 +52,14 @@ test("another node takes over only the recipient that the DC cannot reach, and k
     everything: [dc.name],
   });
   expect([dc.engine?.raftStatus.role, problems()]).toEqual(["leader", []]);
+});
+
+test("nothing is handed over while a notifier of the previous release may run", () => {
+  const { recipients, run, dc, cut, raise } = cluster(HANDOVER_LEVEL - 1);
+  cut(dc);
+  raise("first");
+  run(15_000);
+  expect(recipients.senders.get("mail")).toEqual([dc.name]);
 });
 
 test("delivery finds the only node that reaches the recipient, and survives its loss", () => {
