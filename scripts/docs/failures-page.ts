@@ -122,7 +122,7 @@ last event of the row. A PDU or SBD disks in the lost room do not help, and dela
 const ROOMS_OFF: Readonly<Record<RoomExpectation["off"], string>> = {
   nobody: "",
   room: "; that room may be reset",
-  "room-without-dc": "; the room without the DC is reset",
+  "idle-room": "; the idle room is reset",
   "either-room": "; one room is reset",
   survivors: "; **the other room is reset**",
 };

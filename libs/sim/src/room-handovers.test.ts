@@ -92,6 +92,16 @@ const CUT = {
   victim: "dc",
 } as const;
 
+test.each([
+  ["1+1+witness-bmc", "dc"],
+  ["2+2+witness-bmc", "dc"],
+  ["2+2+witness-bmc", "active-dc"],
+] as const)("the room that serves wins: %s, %s", (shape, victim) => {
+  const { world, struck, other, strike } = start({ ...CUT, shape, victim });
+  const active = activeOf(world)!.name;
+  expect([strike(), activeOf(world)!.name]).toEqual([victim === "dc" ? struck : other, active]);
+});
+
 test("a drained DC does not fence the room that serves", () => {
   const { world, struck, strike } = start(CUT);
   const dc = dcOf(world)!;

@@ -77,29 +77,29 @@ describe.runIf(HAS_MACHINES)("two rooms and a witness", { timeout: STEP_MS }, ()
     expect(labels).toEqual(["room-a", "room-b", "office"]);
   });
 
-  test("the rooms' link is cut: one room is fenced, and does not fence back", async () => {
+  test("the rooms' link is cut: the idle room is fenced, and does not fence back", async () => {
     const { active, idle } = await moveAwayFromDc();
-    const boots = idle.machine.boots();
+    const boots = active.machine.boots();
     await site.cutLink(({ machine }) => [machine.address]);
-    await servedBy(idle);
-    await expect.poll(() => active.machine.isOn(), wait).toBe(true);
+    await expect.poll(() => idle.offs, wait).toEqual(["bmc"]);
+    await expect.poll(() => idle.machine.isOn(), wait).toBe(true);
     await sleep(REVENGE_MS);
-    expect(holders.holdings()).toEqual([`${idle.machine.name} address`]);
+    expect(holders.holdings()).toEqual([`${active.machine.name} address`]);
     await site.cutLink(() => []);
     await recover();
-    expect([active.offs, idle.offs, idle.machine.boots()]).toEqual([["bmc"], [], boots]);
+    expect([idle.offs, active.offs, active.machine.boots()]).toEqual([["bmc"], [], boots]);
   });
 
   test("the cut takes the way to the fence devices too: one copy, and an alarm", async () => {
     const { active, idle } = await moveAwayFromDc();
-    const boots = idle.machine.boots();
+    const boots = active.machine.boots();
     await site.cutLink(({ machine, deviceAddresses }) => [machine.address, ...deviceAddresses]);
-    await alarmAbout(active);
+    await alarmAbout(idle);
     expect(holders.holdings()).toEqual([`${active.machine.name} address`]);
     await site.cutLink(() => []);
-    await servedBy(idle);
+    await servedBy(active);
     await recover();
-    expect([idle.offs, idle.machine.boots()]).toEqual([[], boots]);
+    expect([active.offs, active.machine.boots()]).toEqual([[], boots]);
   });
 });
 
@@ -135,7 +135,7 @@ function roles(): { active: Room; idle: Room } {
   return { active, idle: site.rooms.find((room) => room !== active)! };
 }
 
-/** A cut link is most dangerous if the room that loses has the service. */
+/** With the DC in the idle room, the room that serves wins only by a handover. */
 async function moveAwayFromDc(): Promise<ReturnType<typeof roles>> {
   const { dc } = await site.cluster.status();
   const away = site.rooms.find(({ machine }) => machine.name !== dc)!;

@@ -72,7 +72,7 @@ export interface RoomExpectation {
   /** Counted from the last step of the fault. */
   readonly bound: Bound;
   /** The running nodes that the cluster switches off or resets. */
-  readonly off: "nobody" | "room" | "room-without-dc" | "either-room" | "survivors";
+  readonly off: "nobody" | "room" | "idle-room" | "either-room" | "survivors";
 }
 
 /** `initialDeadTimeMs`, and the boot of the machines. */
@@ -104,11 +104,12 @@ export function roomExpectationOf(cell: Omit<RoomCell, "victim">): RoomExpectati
     case "room-isolated":
       return { outcome, bound: after(fenced), off: hasWatchdogs ? "room" : "nobody" };
     case "rooms-link-cut": {
-      const off = hasWatchdogs ? "room-without-dc" : "nobody";
-      return { outcome, bound: after(fenced), off };
+      const off = hasWatchdogs ? "idle-room" : "nobody";
+      // An idle DC hands over, and the next DC begins its own wait
+      return { outcome, bound: after(["tolerance", ...fenced]), off };
     }
     case "rooms-link-cut-not-devices":
-      return { outcome: "service", bound: after(["tolerance"]), off: "room-without-dc" };
+      return { outcome: "service", bound: after(["tolerance"]), off: "idle-room" };
     case "rooms-link-blocks-bus":
       // The next DC begins its own wait
       return { outcome: "service", bound: after(["tolerance", "tolerance"]), off: "either-room" };

@@ -87,12 +87,12 @@ class RoomRun {
     injectRoomFault(fault, { world, struck, other, pauseToleranceMs });
 
     const view = this.#user.snapshot();
-    const withoutDc = trial.victim.endsWith("dc") ? other : struck;
+    const idle = trial.victim.startsWith("active") ? other : struck;
     const mayBeOff = {
       nobody: [],
       room: struck,
       survivors: other,
-      "room-without-dc": withoutDc,
+      "idle-room": idle,
       "either-room": [...struck, ...other],
     }[off];
     const resources = { services: [SERVICE], promotables: [PROMOTABLE] };

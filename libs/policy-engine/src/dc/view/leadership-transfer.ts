@@ -28,6 +28,7 @@ import type { Liveness } from "../../liveness/liveness.ts";
 import { isApart } from "../../liveness/peer-symptoms.ts";
 import { isAskedToLeave, isKeptOut } from "../../node-state/leave-request.ts";
 import { isOtherMachine } from "../../node-state/new-boot.ts";
+import { servesOnlyOtherSide } from "./serving-side.ts";
 import { bridgesTo, mayBeReached, reachedNote, unreachedNote } from "./unreachable-executors.ts";
 
 /** The time allowed for the next leader to take over, and for a log entry to be applied. */
@@ -190,11 +191,14 @@ export class LeadershipTransfer {
   /**
    * A witness never acts as the DC, so it can only offer the other side a turn. That helps if
    * heartbeats pass, because the fault may then be in this DC's own bus, or if only that side takes
-   * resources. It must not offer a turn back, or two rooms would take turns for ever.
+   * or serves resources. It must not offer a turn back, or two rooms would take turns for ever.
    */
   #usefulBridges(peer: PeerReport, report: MembershipReport): readonly PeerReport[] {
     const ownSide = [report, ...report.peers.filter((one) => !isApart(one))];
-    const helps = !isApart(peer) || !ownSide.some(({ node }) => this.#takesResources(node));
+    const helps =
+      !isApart(peer) ||
+      !ownSide.some(({ node }) => this.#takesResources(node)) ||
+      this.#yieldsSplit(peer, report);
     const offersTurn =
       helps && this.#takesResources(peer.node) && !this.#unreachedBefore.has(report.node);
     const bridges = bridgesTo(peer, report).filter((one) => offersTurn || !this.#isWitness(one));
@@ -202,6 +206,17 @@ export class LeadershipTransfer {
     if (!hasWitness || this.#takesResources(report.node)) return bridges;
     // A room-mate in standby would use up the handover, and then fence the room that serves
     return bridges.filter((one) => this.#isWitness(one) || this.#takesResources(one.node));
+  }
+
+  /** True if only a witness reaches both this node and the peer, and the peer's side should win. */
+  #yieldsSplit(peer: PeerReport, report: MembershipReport): boolean {
+    const { replica, rules } = this.#options;
+    const bridges = bridgesTo(peer, report);
+    if (bridges.length === 0 || !bridges.every((one) => this.#isWitness(one))) return false;
+    const own = [report, ...report.peers.filter((one) => !isApart(one))];
+    const other = report.peers.filter((one) => isApart(one) && mayBeReached(one, rules));
+    const sides = { own: own.map(({ node }) => node), other: other.map(({ node }) => node) };
+    return servesOnlyOtherSide(replica.cib, sides);
   }
 
   #takesResources(node: NodeName): boolean {
