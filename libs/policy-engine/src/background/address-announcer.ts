@@ -33,13 +33,13 @@ export class AddressAnnouncer {
   update(addresses: readonly FloatingAddress[]): void {
     const { node, engine, timers } = this.#context;
     const { cib, ledger } = engine.replica;
-    const held = addresses.filter(({ id, announceEveryMs }) => {
+    const held = addresses.filter(({ id, isAnnounced }) => {
       const [holder, other] = holdersOf(ledger, id);
       const isOnlyHolder = holder?.node === node && other === undefined;
-      return isOnlyHolder && announceEveryMs !== null && isActiveOn(cib, id, node);
+      return isOnlyHolder && isAnnounced && isActiveOn(cib, id, node);
     });
     const first = (address: FloatingAddress): Omit<Held, "address"> => ({
-      dueMs: timers.nowMs() + address.announceEveryMs!,
+      dueMs: timers.nowMs() + address.monitorIntervalMs,
       isRepeatDue: false,
     });
     this.#held = new Map(
@@ -63,7 +63,7 @@ export class AddressAnnouncer {
     if (nowMs < this.#nextMs) return;
     const due = [...this.#held.values()].filter(({ dueMs }) => dueMs <= nowMs);
     for (const held of due) {
-      held.dueMs = nowMs + (held.isRepeatDue ? REPEAT_MS : held.address.announceEveryMs!);
+      held.dueMs = nowMs + (held.isRepeatDue ? REPEAT_MS : held.address.monitorIntervalMs);
       held.isRepeatDue = false;
     }
     this.#planNext();

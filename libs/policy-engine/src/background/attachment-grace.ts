@@ -19,6 +19,8 @@ export class AttachmentGrace {
   readonly #betterSinceMs = new Map<NodeName, MonotonicMs>();
   /** The ends of this node's last outages, oldest first. */
   #returnsMs: readonly MonotonicMs[] = [];
+  #loss = 0;
+  #isReturning = false;
 
   constructor(node: NodeName) {
     this.#node = node;
@@ -26,13 +28,18 @@ export class AttachmentGrace {
 
   /** Call after every change. Without quorum the other nodes' reports may be outdated. */
   update(segment: Segment, hasQuorum: boolean, nowMs: MonotonicMs): void {
-    const wasOut = this.#outageSinceMs.has(this.#node);
     for (const node of new Set([...segment.ranks.keys(), ...this.#outageSinceMs.keys()])) {
-      if (!isOut(segment, node)) this.#outageSinceMs.delete(node);
+      if (lossOf(segment, node) === 0) this.#outageSinceMs.delete(node);
       else if (!this.#outageSinceMs.has(node)) this.#outageSinceMs.set(node, nowMs);
     }
-    if (wasOut && !this.#outageSinceMs.has(this.#node))
-      this.#returnsMs = [...this.#returnsMs, nowMs].slice(-FLAPS.count);
+    const loss = lossOf(segment, this.#node);
+    if (loss < this.#loss) {
+      // One return may have two steps, which are no flapping
+      const earlier = this.#isReturning ? this.#returnsMs.slice(0, -1) : this.#returnsMs;
+      this.#returnsMs = [...earlier, nowMs].slice(-FLAPS.count);
+    }
+    if (loss !== this.#loss) this.#isReturning = loss < this.#loss;
+    this.#loss = loss;
     const own = hasQuorum ? (segment.ranks.get(this.#node) ?? RANK.detached) : RANK.detached;
     for (const node of new Set([...segment.ranks.keys(), ...this.#betterSinceMs.keys()])) {
       if ((segment.ranks.get(node) ?? own) >= own) this.#betterSinceMs.delete(node);
@@ -56,9 +63,12 @@ export class AttachmentGrace {
   }
 }
 
-/** A silent router counts even while no node reaches it, since its return may be staggered too. */
-function isOut({ ranks, reports, answered }: Segment, node: NodeName): boolean {
+/**
+ * Returns 2 for a detached node, and 1 for one without its router. That counts even while no node
+ * reaches the router, since its return may be staggered too.
+ */
+function lossOf({ ranks, reports, answered }: Segment, node: NodeName): number {
   const report = reports.get(node);
-  const lacksRouter = report?.state === "peers" && report.hasRouter && answered === "router";
-  return lacksRouter || ranks.get(node) === RANK.detached;
+  if (ranks.get(node) === RANK.detached) return 2;
+  return Number(report?.state === "peers" && report.hasRouter && answered === "router");
 }

@@ -340,6 +340,15 @@ describe("a common outage", () => {
     expect(where()).toBe("n3");
   });
 
+  test("has its long grace also if the router returns last", () => {
+    const { plug, run, state } = site();
+    state.isRouterUp = false;
+    plug("pulled", "n1 n2 n3");
+    run(5);
+    plug("up", "n2 n3");
+    expect(run(59)).toBe("");
+  });
+
   test("does not slow the move after a later fault", () => {
     const { plug, run, where } = site();
     plug("pulled", "n1 n2 n3");
@@ -485,6 +494,21 @@ describe("a start", () => {
     plug("up", "n2");
     run(1);
     expect(where()).toBe("n2");
+  });
+
+  test("is forgiven only twice, and only soon after the return", () => {
+    const { plug, run, set, replica } = site();
+    const isForgiven = (node: string, afterSeconds: number): boolean => {
+      run(afterSeconds);
+      set(node, "fail-count-vip#monitor_10000", "1");
+      run(1);
+      return transientAttribute(replica.cib, node, "fail-count-vip#monitor_10000") === null;
+    };
+    plug("flushed", "n2 n3");
+    run(1);
+    plug("up", "n2 n3");
+    expect([8, 1, 1].map((seconds) => isForgiven("n2", seconds))).toEqual([true, true, false]);
+    expect(isForgiven("n3", 20)).toBe(false);
   });
 
   test("that failed without the network is forgiven at its return, but a failed stop is not", () => {

@@ -4,7 +4,7 @@
  */
 import { type Cib, clusterValue, movesInForce } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import { isActiveOn, nodeState, transientAttributes } from "@quorate/replica";
+import { isActiveOn } from "@quorate/replica";
 import type { NetworkPorts, NetworkReading } from "../io/network-ports.ts";
 import {
   ATTACHMENT_ATTRIBUTE,
@@ -26,6 +26,7 @@ import { type FloatingAddress, floatingAddresses } from "../resource-state/float
 import { AddressAnnouncer } from "./address-announcer.ts";
 import { AttachmentGrace } from "./attachment-grace.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
+import { OutageFailures } from "./outage-failures.ts";
 import type { CheckReplication } from "./replication-check.ts";
 import { SuccessorCheck } from "./successor-check.ts";
 import type { TaskContext } from "./task-context.ts";
@@ -43,6 +44,7 @@ export class AttachmentWatch {
   readonly #attributes: AttributeWriter;
   readonly #ports: AttachmentPorts;
   readonly #announcer: AddressAnnouncer;
+  readonly #failures: OutageFailures;
   readonly #successor: SuccessorCheck;
   #graces = new Map<string, AttachmentGrace>();
   /** When the next grace period ends. */
@@ -55,8 +57,6 @@ export class AttachmentWatch {
   #report: AttachmentReport | null = null;
   /** The inputs of the last update, or null if one is due. */
   #seen: { readonly cib: Cib; readonly hasQuorum: boolean } | null = null;
-  /** The addresses whose network has returned, and whose failures here are not cleared yet. */
-  #returned = new Set<string>();
   #isStopped = false;
 
   constructor(context: TaskContext, attributes: AttributeWriter, ports: AttachmentPorts) {
@@ -64,6 +64,7 @@ export class AttachmentWatch {
     this.#attributes = attributes;
     this.#ports = ports;
     this.#announcer = new AddressAnnouncer(context, ports.announce);
+    this.#failures = new OutageFailures(context);
     this.#successor = new SuccessorCheck(context, ports.checkReplication, () => {
       this.#seen = null;
     });
@@ -84,7 +85,9 @@ export class AttachmentWatch {
       this.#seen = { cib, hasQuorum };
       this.#update(hasQuorum);
     }
-    if (hasQuorum && engine.raftStatus.leader !== null) this.#announcer.tick();
+    const mayAct = hasQuorum && engine.raftStatus.leader !== null;
+    if (mayAct) this.#announcer.tick();
+    this.#failures.tick(mayAct);
   }
 
   stop(): void {
@@ -119,7 +122,6 @@ export class AttachmentWatch {
       const value = addresses.length === 0 ? null : JSON.stringify(this.#report);
       if (this.#isMember && value !== stored)
         this.#attributes.set({ node, name: ATTACHMENT_ATTRIBUTE, value, dampenMs: 0 });
-      if (hasQuorum) this.#clearFailures();
     }
     this.#request(addresses, attachments);
   }
@@ -195,23 +197,7 @@ export class AttachmentWatch {
       const [was, is] = [PROGRESS.indexOf(old?.state ?? "absent"), PROGRESS.indexOf(own.state)];
       if (is <= was || is < PROGRESS.indexOf("silent")) continue;
       this.#announcer.onReturn(addresses);
-      if (was < PROGRESS.indexOf("silent")) for (const { id } of addresses) this.#returned.add(id);
-    }
-  }
-
-  /** An address fails without its network, which says nothing about the node once that is back. */
-  #clearFailures(): void {
-    const { node, engine, timers, submit, log } = this.#context;
-    const returned = this.#returned;
-    this.#returned = new Set();
-    for (const resource of returned) {
-      if (!hasFailedStartOrMonitor(engine.replica.cib, resource, node)) continue;
-      const by = "the return of its network";
-      submit({ kind: "cleanup", atMs: timers.wallMs(), resource, node, by }, (error) => {
-        if (error === null) return;
-        log.warn({ resource, why: error.message }, "cannot clear the failures of an address yet");
-        this.#returned.add(resource);
-      });
+      if (was < PROGRESS.indexOf("silent")) this.#failures.onReturn(addresses);
     }
   }
 }
@@ -253,11 +239,4 @@ function departures(
     .map(moveKey)
     .filter((key) => isLeaving || before.oldMoves.includes(key));
   return { left, oldMoves };
-}
-
-/** A failed stop leaves the address in doubt, which only a fencing or a person may resolve. */
-function hasFailedStartOrMonitor(cib: Cib, resource: string, node: NodeName): boolean {
-  const names = [...transientAttributes(nodeState(cib, node)!).keys()];
-  const counts = names.filter((name) => name.startsWith(`fail-count-${resource}#`));
-  return counts.length > 0 && !counts.some((name) => name.includes("#stop_"));
 }

@@ -27,11 +27,12 @@ export interface FloatingAddress extends WatchedAddress {
   readonly needsNetwork: boolean;
   /** True if its start fails without a carrier. IPv6 needs one to detect duplicates. */
   readonly needsCarrier: boolean;
-  /** The interval of its monitor, or null if it must not be announced. */
-  readonly announceEveryMs: number | null;
+  readonly isAnnounced: boolean;
+  /** Without a monitor, it is the usual interval. */
+  readonly monitorIntervalMs: number;
 }
 
-const ANNOUNCE_EVERY_MS = 10_000;
+const USUAL_INTERVAL_MS = 10_000;
 const FINDS_ITS_NETWORK = /^(?:IPaddr2?|IPv6addr)$/;
 
 /** Returns the same array for the same configuration. An address in a clone does not float. */
@@ -92,7 +93,8 @@ function addressOf(configuration: XmlElement, element: XmlElement): FloatingAddr
     prefixLength: prefixLengthOf(mask.trim()),
     needsNetwork: FINDS_ITS_NETWORK.test(type) && !isPlaced && !hasRules,
     needsCarrier: ip.includes(":") || isTrue(parameters["check_link_status"] ?? null),
-    announceEveryMs: parameters["arp_count"] === "0" ? null : monitorIntervalMs(owners),
+    isAnnounced: parameters["arp_count"] !== "0",
+    monitorIntervalMs: monitorIntervalMs(owners),
   };
 }
 
@@ -112,5 +114,5 @@ function monitorIntervalMs(owners: readonly XmlElement[]): number {
     .filter((operation) => attribute(operation, "name") === "monitor")
     .map((operation) => parseIntervalMs(attribute(operation, "interval") ?? "0"))
     .filter((intervalMs) => intervalMs > 0);
-  return intervalsMs.length === 0 ? ANNOUNCE_EVERY_MS : Math.min(...intervalsMs);
+  return intervalsMs.length === 0 ? USUAL_INTERVAL_MS : Math.min(...intervalsMs);
 }
