@@ -192,7 +192,9 @@ describe.runIf(hasNamespaces)("networks", () => {
     await site.shell("ip link set unused-end up");
     await site.reads([{ link: "up", router: "none", peers: "none" }]);
     await site.shell("ip link set unused down");
-    await site.reads([{ link: "no-carrier" }]);
+    await site.reads([{ link: "absent" }]);
+    await site.shell("ip link set unused up");
+    await site.reads([{ link: "up" }]);
     await site.shell("ip link del unused");
     await site.reads([{ card: "unused", link: "absent" }]);
   });
@@ -221,6 +223,27 @@ describe.runIf(hasNamespaces)("networks", () => {
     await site.shell(`ip route replace default via ${FLOATING}`);
     site.watch([FLOATING], ["192.0.2.1", FLOATING]);
     await site.reads([{ link: "up", router: "none", peers: "none" }]);
+  });
+
+  test("an advertised prefix still counts when a floating address shares its route", async () => {
+    await site.shell(`
+      ip -6 addr flush dev eth0
+      ip route add 2001:db8::/64 dev eth0 proto kernel metric 256 expires 3600`);
+    site.watch(["2001:db8::100"], ["2001:db8::2"]);
+    await site.reads([{ link: "up", peers: "answer" }]);
+    await site.shell("ip addr add 2001:db8::100/64 dev eth0");
+    site.watch(["2001:db8::100"], ["2001:db8::2"]);
+    await site.reads([{ link: "up", peers: "answer" }]);
+  });
+
+  test("a network that needs no route is absent for a minute, and not for good", async () => {
+    site.watch([FLOATING, { ip: "192.0.2.101", nic: "eth0", prefixLength: 24 }], PEERS);
+    await site.reads([ATTACHED, ATTACHED]);
+    await site.shell("ip -4 addr flush dev eth0");
+    await sleep(55_000);
+    await site.reads([{ link: "absent" }, { link: "absent" }]);
+    const unrouted = { link: "up", ownAddress: null, router: "none", peers: "answer" } as const;
+    await site.reads([{ link: "absent" }, unrouted]);
   });
 
   test("a bridge has no carrier if only the port of a guest has one", async () => {

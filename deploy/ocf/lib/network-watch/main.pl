@@ -32,7 +32,7 @@ my $request;
 my ($input, $reported) = ('', '');
 my @networks;
 
-$0 = 'quorate-network-watch';
+$0 = 'network-watch';
 $| = 1;
 if (!open_announcer()) {
     print "forbidden\n" if $! == POSIX::EPERM() || $! == POSIX::EACCES();

@@ -151,7 +151,7 @@ sub describe {
     my %network = (%$place, name => $card ? $card->{name} : $last->{name});
     $network{was_routed} = $route || $last->{was_routed} ? 1 : 0;
     $network{is_advertised} = $route && ($route->{origin} // '') eq 'advertisement';
-    $network{link} = !$card ? 'absent' : $card->{up} && has_link($card) ? 'up' : 'no-carrier';
+    $network{link} = link_of($card);
     if ($network{link} eq 'up' && !$route && $network{was_routed}) {
         my $forget_ms = $last->{forget_ms} // $now_ms + $RESTORE_MS;
         if ($place->{needs_no_route} && $now_ms >= $forget_ms) {
@@ -169,6 +169,12 @@ sub describe {
         $network{has_router} ||= $last->{has_router};
     }
     return \%network;
+}
+
+sub link_of {
+    my ($card) = @_;
+    return 'absent' if !$card || !$card->{up};
+    return has_link($card) ? 'up' : 'no-carrier';
 }
 
 # Keeps the previous own address, and otherwise prefers one that is neither secondary nor temporary.
