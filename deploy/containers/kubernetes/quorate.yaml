@@ -33,7 +33,7 @@ spec:
           resources:
             requests: { cpu: 500m, memory: 512Mi }
           securityContext:
-            capabilities: { add: [ NET_ADMIN, SYS_NICE, IPC_LOCK ] } # to manage IP addresses, and to stay responsive on a busy machine
+            capabilities: { add: [ NET_ADMIN, NET_RAW, SYS_NICE, IPC_LOCK ] } # to manage IP addresses, and to stay responsive on a busy machine
           readinessProbe: # no livenessProbe: see docs/recipes/kubernetes.md
             exec: { command: [ /usr/lib/quorate-container/healthy, node ] }
             periodSeconds: 15
