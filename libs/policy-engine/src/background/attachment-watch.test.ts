@@ -384,6 +384,22 @@ describe("after the repair", () => {
     },
   );
 
+  test.each(["pulled", "up"] as const)(
+    "a short fault does not return it to its %s home",
+    (port) => {
+      const { plug, run, where } = site({
+        nodes: ["n1", "n2"],
+        constraints: at("web", "n1", 1000),
+      });
+      plug("pulled", "n1");
+      run(5);
+      plug(port, "n1");
+      run(90);
+      plug("dead", "n2");
+      expect([run(2), where()]).toEqual(["", "n2"]);
+    },
+  );
+
   test("a new move returns the service, but an earlier one does not", () => {
     const { plug, run, move, where, replica } = site();
     const outage = (): void => {

@@ -25,7 +25,7 @@ export interface NetworkReading {
   readonly nic: string | null;
   /** The interface that has the network, or that last had it. */
   readonly card: string;
-  /** An address of this node in the network that is not a floating one. */
+  /** This node's own address in the network, or its last one while the link is not up. */
   readonly ownAddress: string | null;
   /**
    * `no-carrier`: the interface is switched on, and has none. `absent`: it is gone, or was switched

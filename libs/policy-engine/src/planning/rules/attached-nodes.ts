@@ -101,9 +101,12 @@ function staying(at: Situation): readonly Trial[] {
 /** Returns the nodes to which the service should not move from `from`, with the reasons. */
 function avoidedNodes(from: NodeName, at: Situation): ReadonlyMap<NodeName, string> {
   const avoided = new Map<NodeName, string>();
-  for (const node of at.online.filter((one) => one !== from)) {
+  for (const node of at.online.filter((one) => one !== from && one !== at.present)) {
     const isWorse = advantages(from, node, at).length > 0;
-    const isBetter = advantages(node, from, at).length > 0;
+    const isBetter =
+      at.isServing && from === at.present
+        ? hasOutlasted(node, from, at)
+        : advantages(node, from, at).length > 0;
     const reason = isWorse ? reasonAgainst(node, from, at) : reasonAgainstReturn(node, at);
     if (reason !== null && !isBetter) avoided.set(node, reason);
   }
