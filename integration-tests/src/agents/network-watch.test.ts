@@ -88,7 +88,7 @@ describe.runIf(hasNamespaces).each(FAMILIES)("$family", ({ at, bits, net, family
     const remembered = { network: net, card: "eth0", ownAddress: at(1), ...CUT };
     await port("node", "down");
     await site.shell(`${flush}; ip -6 route flush default`);
-    await site.reads([{ ...remembered, link: "no-carrier" }]);
+    await site.reads([{ ...remembered, link: "no-carrier", isFlushed: true }]);
     await port("node", "up");
     await site.reads([{ ...remembered, link: "absent" }]);
     process.kill(site.pids()[0]!, "SIGKILL");

@@ -146,7 +146,8 @@ sub reading_of {
     my $peers = verdict_on($network, 'peers') // return undef;
     my $cidr = address_text($network->{network}) . "/$network->{bits}";
     my $own = defined $network->{own} ? address_text($network->{own}) : '';
-    return join(' ', $cidr, @{$network}{qw(nic name)}, $own, $network->{link}, $router, $peers);
+    my $link = $network->{is_flushed} ? 'flushed' : $network->{link};
+    return join(' ', $cidr, @{$network}{qw(nic name)}, $own, $link, $router, $peers);
 }
 
 sub address_text {

@@ -17,7 +17,7 @@ export type WatchMessage =
 /** Linux allows no other name of an interface, not even as an alternative name. */
 const CARD_NAME = /^[^\s/\0]+$/;
 const CARD_NAME_BYTES_MAX = 127;
-const LINKS = ["up", "no-carrier", "absent"] as const;
+const LINKS = ["up", "no-carrier", "flushed", "absent"] as const;
 const VERDICTS = ["answers", "silent", "none"] as const;
 
 /** False for an address on loopback, and for one with parameters that no agent could use. */
@@ -61,7 +61,7 @@ function parseReading(text: string): NetworkReading | null {
     nic: nic || null,
     card,
     ownAddress: ownAddress || null,
-    link,
+    ...(link === "flushed" ? { link: "no-carrier", isFlushed: true } : { link }),
     router,
     peers: peers === "answers" ? "answer" : peers,
   };
