@@ -5,8 +5,8 @@
  * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
  * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
  * [--slow-bmcs] [--wrong-outlets] [--crowded]
- * [--rolling] [--planned drill|cluster-stop] [--watches] [--workload sites|pairs|disks|guests|careless|groups]
- * [--episode NAME]
+ * [--rolling] [--planned drill|cluster-stop] [--watches]
+ * [--workload sites|pairs|disks|guests|careless|networks|groups] [--episode NAME]
  * [--lying-scheduler] [--site FILE] [--shrink] [--verbose]`
  * runs one simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
@@ -179,7 +179,7 @@ function chooseSite(): Exclude<ScenarioOptions["site"], undefined> {
   const needed = mutation === null ? true : (faultOf(mutation).sites ?? "groups");
   if (values["lying-scheduler"] || needed === "lying") return "lying";
   if (episode !== null) return "careless";
-  const kinds = ["sites", "pairs", "disks", "guests", "careless", "groups"] as const;
+  const kinds = ["sites", "pairs", "disks", "guests", "careless", "networks", "groups"] as const;
   const workload = oneOf("--workload", values.workload, kinds) ?? needed;
   if (workload === "groups") return null;
   if (workload !== "sites" && workload !== true) return workload;

@@ -221,3 +221,9 @@ export type {
   NetworkRequest,
   WatchedAddress,
 } from "./io/network-ports.ts";
+export { AddressAnnouncer } from "./background/address-announcer.ts";
+export { AttachmentGrace } from "./background/attachment-grace.ts";
+export { AttachmentWatch } from "./background/attachment-watch.ts";
+export { SuccessorCheck } from "./background/successor-check.ts";
+export { ATTACHMENT_ATTRIBUTE } from "./node-state/attachment-report.ts";
+export { Attachments } from "./resource-state/attachment.ts";

@@ -19,6 +19,7 @@ import type { FencingSurvivors } from "./checks/fencing-survivors.ts";
 import type { Tolerance } from "./checks/pause-tolerance.ts";
 import type { PeerFailovers } from "./checks/peer-failovers.ts";
 import type { Mutation } from "./faults/mutation.ts";
+import type { Machine } from "./machine.ts";
 import type { Workload } from "./workload.ts";
 import type { Bus, BusClient } from "./world/bus.ts";
 import type { EventQueue } from "./world/event-queue.ts";
@@ -48,6 +49,7 @@ export interface Environment {
   readonly initialNodes: readonly NodeName[];
   /** The names of the machines that have not been retired. */
   readonly names: readonly NodeName[];
+  readonly nodes: ReadonlyMap<NodeName, Pick<Machine, "powered">>;
   readonly witnesses: readonly NodeName[];
   readonly cibText: string;
   readonly snapshots: SnapshotLimits;

@@ -25,6 +25,9 @@ import { UnhealedFault } from "./faults/unhealed-fault.ts";
 import { WrongOutlets } from "./faults/wrong-outlets.ts";
 import type { Standing } from "./matrix/judge.ts";
 import type { FaultId } from "./matrix/table.ts";
+import { drawNetworkSite, isNetworkSeed } from "./networks/draw-network-site.ts";
+import { networkWorld, runNetworkSite } from "./networks/network-run.ts";
+import { NetworkWorkload } from "./networks/network-workload.ts";
 import { calmWorld, runCalmly } from "./sites/calm-run.ts";
 import { drawCarelessSite, isCarelessSeed } from "./sites/draw-careless-site.ts";
 import { drawLyingSite, withCrowd } from "./sites/draw-lying-site.ts";
@@ -53,7 +56,7 @@ import {
 export interface ScenarioResult {
   readonly seed: number;
   /** The kind of site stands for the profile in a run without random faults. */
-  readonly profile: Profile | Site["kind"];
+  readonly profile: Profile | Site["kind"] | "networks";
   readonly site: Site | null;
   /** The first violation, or null if every invariant held and the cluster converged. */
   readonly violation: string | null;
@@ -76,9 +79,9 @@ export interface ScenarioOptions {
   readonly mutation?: Mutation | null;
   /**
    * The site to run. `random` draws one, and leaves out the random faults in two runs of three;
-   * `with-faults` never does. `pairs` draws servers in pairs and `disks` servers with disks, as
-   * `random` sometimes does. Runs that expect a fixed outcome have no site. `lying` draws one whose
-   * scheduler lies. Default: none.
+   * `with-faults` never does. `pairs` draws servers in pairs, `disks` servers with disks and
+   * `networks` a site of networks/, as `random` sometimes does. Runs that expect a fixed outcome
+   * have no site. `lying` draws one whose scheduler lies. Default: none.
    */
   readonly site?:
     | Site
@@ -88,6 +91,7 @@ export interface ScenarioOptions {
     | "disks"
     | "guests"
     | "careless"
+    | "networks"
     | "lying"
     | null;
   /** The episode of a `careless` site. Default: drawn. */
@@ -200,6 +204,7 @@ export const NO_EXTRAS: Extras = {
 export function runScenario(options: ScenarioOptions): ScenarioResult {
   const undo = applyPatch(options.mutation ?? null);
   try {
+    if (hasNetworks(options)) return playNetworks(options);
     const given = chooseSite(options);
     if (given === null) return play(options);
     if (given.hasLyingScheduler !== true) return playSite(options, given);
@@ -209,6 +214,19 @@ export function runScenario(options: ScenarioOptions): ScenarioResult {
   } finally {
     undo();
   }
+}
+
+function hasNetworks({ seed, site }: ScenarioOptions): boolean {
+  return site === "networks" || (site === "random" && isNetworkSeed(seed));
+}
+
+function playNetworks({ seed, mutation = null, twoNodes, nodes }: ScenarioOptions): ScenarioResult {
+  const site = drawNetworkSite(seed, twoNodes === true ? 2 : nodes);
+  const world = networkWorld(site, seed, mutation);
+  const workload = new NetworkWorkload(world, site);
+  const outcome = outcomeOf(world, () => runNetworkSite(world, site, workload));
+  const notes = [JSON.stringify(site), ...outcome.notes];
+  return { seed, profile: "networks", site: null, standing: null, ...outcome, notes };
 }
 
 function playSite(options: ScenarioOptions, site: Site): ScenarioResult {
@@ -236,7 +254,7 @@ function chooseSite(options: ScenarioOptions): Site | null {
   if (site === "lying")
     return crowded === true ? withCrowd(drawLyingSite(seed, size)) : drawLyingSite(seed, size);
   if (site === "random") return drawCalmSite(seed, size);
-  return site === "with-faults" ? null : site;
+  return site === "with-faults" || site === "networks" ? null : site;
 }
 
 function outcomeOf(

@@ -26,6 +26,8 @@ export interface Workload {
   onSwitchOff(node: NodeName): void;
   /** Called when a machine loses power, for any reason. */
   onPowerLoss(node: NodeName): void;
+  /** Called when a policy-engine asks its node to announce this floating address. */
+  onAnnouncement?(node: NodeName, ip: string): void;
   /** Returns the first reason why the workload is not at rest, or "" if it is. */
   whyUnsettled(): string;
 }

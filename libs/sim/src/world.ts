@@ -50,6 +50,7 @@ import { Network } from "./world/network.ts";
 import { ReplicatedCopies } from "./world/replicated-copies.ts";
 import { RollingMachines } from "./world/rolling-machines.ts";
 import { SBD_DEVICE_ID, SbdDisks, withSbdDevice } from "./world/sbd-disks.ts";
+import { Segment, type SegmentPlan } from "./world/segments.ts";
 import { FenceDevices } from "./world/fence-devices.ts";
 import { QUICK_TIMING, type Timing } from "./world/timing.ts";
 import { unchecked } from "./world/unchecked.ts";
@@ -123,6 +124,8 @@ export interface WorldOptions {
   readonly logScale?: number;
   /** The feature level at which the cluster is created. Default: the newest. */
   readonly foundingLevel?: number | undefined;
+  /** The physical networks, which the nodes then watch. Default: none. */
+  readonly segments?: readonly SegmentPlan[];
 }
 
 export class World implements Environment {
@@ -249,7 +252,8 @@ export class World implements Environment {
     const { isolation } = devices;
     const cibText = isolation === undefined ? plain : withIsolation(plain, isolation);
     this.cibText = edit(sbd ? withSbdDevice(cibText, this.extraWaitMs) : cibText);
-    this.network = new Network(this.queue, this.prng);
+    const segments = options.segments?.map((one) => new Segment(this.queue, one, initialNodes));
+    this.network = new Network(this.queue, this.prng, segments);
     this.bus = new Bus(this.queue, this.network, () => this.nodes);
     this.nodes = new Map(this.names.map((name) => [name, new SimNode(name, this, this.names)]));
     const health = checks ? new Health(this) : unchecked();
@@ -454,6 +458,7 @@ export class World implements Environment {
       node.onBeat(link, sent);
     };
     const bytes = (): number => heartbeatBytes(beat);
+    if (this.network.isLinkCut(link, from, to)) return;
     if (link !== "nats") return this.network.sendDatagram(from, to, bytes, deliver);
     const message = { bytes, traffic: "message" } as const;
     this.bus.publish({ node: from, client }, { node: to, client: "membership" }, message, deliver);

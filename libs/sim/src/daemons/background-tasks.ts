@@ -16,7 +16,9 @@ import {
 } from "@quorate/policy-engine";
 import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
+import { linkName, ownAddress } from "../world/segments.ts";
 import { BEAT_MS, DEAD_MS } from "./membership.ts";
+import { NetworkWatch } from "./network-watch.ts";
 import type { Process } from "./process.ts";
 import { afterSync } from "./disk-write-queue.ts";
 
@@ -33,6 +35,7 @@ export interface EngineProcess {
  * a cluster to this size.
  */
 const LISTED_MIN = 16;
+const HEARTBEAT_PORT = 7_420;
 
 export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): BackgroundTasks {
   const { node, world, process, timers } = parts;
@@ -44,7 +47,10 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
       engine: loop.engine,
       timers,
       log: node.log,
-      submit: (command, onDone) => loop.submit({ ...command, requestId: newId() }, onDone),
+      submit(command, onDone) {
+        if (command.kind === "cleanup" && world.mutated("address-failures-kept")) return;
+        loop.submit({ ...command, requestId: newId() }, onDone);
+      },
     },
     {
       findOwnProblems: () =>
@@ -78,6 +84,7 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
           ),
       },
       networkFile: networkFile(parts),
+      ...(world.network.segments.length > 0 && { networks: new NetworkWatch(parts) }),
       checkReplication: createReplicationCheck({
         engine: loop.engine,
         timers,
@@ -97,16 +104,25 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
 
 function networkFile({
   node: { disk },
-  world: { prng, initialNodes, witnesses },
+  world: { prng, initialNodes, witnesses, network: physical },
   process,
 }: EngineProcess): NetworkFilePorts {
-  const nodes = Array.from({ length: Math.max(LISTED_MIN, initialNodes.length) }, (_, index) => ({
+  // Nodes probe every listed address, and a site with physical networks never grows
+  const length = Math.max(physical.segments.length > 0 ? 0 : LISTED_MIN, initialNodes.length);
+  const nodes = Array.from({ length }, (_, index) => ({
     name: `n${index + 1}`,
     address: `10.0.0.${index + 1}`,
     witness: witnesses.includes(`n${index + 1}`),
   }));
+  const links = physical.segments
+    .filter(({ plan }) => plan.isLink === true)
+    .map(({ plan }) => ({
+      name: linkName(plan),
+      port: HEARTBEAT_PORT + plan.number,
+      addresses: Object.fromEntries(nodes.map(({ name }) => [name, ownAddress(plan, name)])),
+    }));
   return {
-    readInitial: (onRead) => onRead(null, { nodes, links: [], ports: DEFAULT_PORTS }),
+    readInitial: (onRead) => onRead(null, { nodes, links, ports: DEFAULT_PORTS }),
     write: (network, written) =>
       afterSync({ process, disk, prng }, () => {
         if (!disk.refusesLog) disk.networkFile = networkText(network);

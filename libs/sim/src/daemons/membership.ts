@@ -19,7 +19,6 @@ export const DEAD_MS = 600;
  * simulation run.
  */
 const TICK_MS = 50;
-const LINKS = ["udp:lan", "nats"] as const;
 
 export interface MembershipParts {
   readonly node: Machine;
@@ -48,8 +47,9 @@ export function startMembership({
   const config = { node: name, voters, learners: known?.learners ?? [], founded: names !== null };
   const times = { beatIntervalMs: BEAT_MS, deadTimeMs: DEAD_MS, tickMs: TICK_MS };
   const self = { bootId, session, machine: node.identity };
+  const links = [...world.network.linkNames, "nats"];
   const core = createMembership(
-    { ...config, ...times, clusterId: "sim", links: [...LINKS], spareLinks: ["nats"] },
+    { ...config, ...times, clusterId: "sim", links, spareLinks: ["nats"] },
     self,
     node.clock.nowMs,
   );

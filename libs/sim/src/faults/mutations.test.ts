@@ -305,6 +305,17 @@ const FOUND = [
     want: /^site: a healthy .* former definition/,
   },
   { mutation: "fenced-before-fences", seed: 15, want: /^site: a healthy node .* a node already/ },
+  { mutation: "detached-service-stays", seed: 7, want: /^networks: \w+ stays unreachable on/ },
+  { mutation: "attachment-ignored", seed: 105, want: /^networks: .* which is detached/ },
+  { mutation: "attachment-grace-skipped", seed: 30, want: /^networks: .* no node is better/ },
+  { mutation: "long-grace-skipped", seed: 1, want: /^networks: .* all nodes were detached/ },
+  { mutation: "long-grace-skipped", seed: 113, want: /^networks: .* has moved \d+ times/ },
+  { mutation: "departure-forgotten", seed: 1169, want: /^networks: .* moves back to/ },
+  { mutation: "successor-unchecked", seed: 243, want: /^networks: .* no node is better/ },
+  { mutation: "address-failures-kept", seed: 1, want: /^networks: .* still needs a cleanup/ },
+  { mutation: "not-announced-again", seed: 36, want: /^networks: the client still sends/ },
+  { mutation: "former-holder-announces", seed: 1, want: /^networks: .* does not hold/ },
+  { mutation: "carrier-ignored-in-race", seed: 138, want: /^networks: n\d has no carrier, and/ },
 ] as const;
 
 /** At the current level, a look or a rule for failed stops would make the mutation harmless. */
@@ -322,7 +333,7 @@ function stored(name: string) {
 test("every mutation has a seed here, or a directed scenario", () => {
   const directed = new Set(RARE_MUTATIONS.map(({ name }) => name));
   const others = MUTATIONS.filter((name) => !directed.has(name));
-  expect(FOUND.map(({ mutation }) => mutation)).toEqual(others);
+  expect([...new Set(FOUND.map(({ mutation }) => mutation))]).toEqual(others);
 });
 
 /**

@@ -45,11 +45,11 @@ function operationsXml({ id, agent, onFail = {} }: SitePrimitive): string {
   ].join("");
 }
 
-function metaXml(owner: string, pairs: Pairs): string {
+export function metaXml(owner: string, pairs: Pairs): string {
   return setXml("meta_attributes", `${owner}-meta`, pairs);
 }
 
-function setXml(name: string, id: string, pairs: Pairs = {}): string {
+export function setXml(name: string, id: string, pairs: Pairs = {}): string {
   const inner = pairsXml(id, pairs);
   return inner === "" ? "" : `<${name} id="${id}">${inner}</${name}>`;
 }

@@ -4,6 +4,7 @@
  */
 import type { NodeName, Prng } from "@quorate/core";
 import type { EventQueue } from "./event-queue.ts";
+import { type Segment, linkName } from "./segments.ts";
 
 /** The chance of each network fault, per thousand messages. */
 export interface NetworkFaults {
@@ -39,6 +40,11 @@ const HEADER_BYTES = 52;
 export class Network {
   readonly #queue: EventQueue;
   readonly #prng: Prng;
+  /** The physical networks. Without any, all nodes share one link that only the faults here cut. */
+  readonly segments: readonly Segment[];
+  /** The names of the heartbeat links. The bus takes any of them that joins two nodes. */
+  readonly linkNames: readonly string[];
+  readonly #links: readonly Segment[];
   readonly faults: Record<Traffic, NetworkFaults> = { message: CALM, command: CALM };
   /** The network paths that are cut, each written as `from>to` for one direction. */
   readonly cut: Set<string> = new Set();
@@ -52,9 +58,13 @@ export class Network {
   /** Receive buffers of paused machines. */
   readonly #buffers = new Map<NodeName, { readonly room: number; readonly held: (() => void)[] }>();
 
-  constructor(queue: EventQueue, prng: Prng) {
+  constructor(queue: EventQueue, prng: Prng, segments: readonly Segment[] = []) {
     this.#queue = queue;
     this.#prng = prng;
+    this.segments = segments;
+    this.#links = segments.filter(({ plan }) => plan.isLink === true);
+    this.linkNames =
+      segments.length === 0 ? ["udp:lan"] : this.#links.map(({ plan }) => linkName(plan));
   }
 
   /**
@@ -80,6 +90,7 @@ export class Network {
 
   /** True if every node reaches every other node. */
   get isWhole(): boolean {
+    if (!this.#links.every(({ isWhole }) => isWhole)) return false;
     return this.cut.size === 0 && this.#dark.size === 0 && this.#linkFaults.size === 0;
   }
 
@@ -109,6 +120,11 @@ export class Network {
   sendDatagram(from: NodeName, to: NodeName, bytes: () => number, deliver: () => void): void {
     if (!this.#meets(from, to, "no-udp") && !this.isTooLarge(from, to, bytes))
       this.send(from, to, deliver);
+  }
+
+  /** True if the named heartbeat link has no physical path between the two nodes. */
+  isLinkCut(link: string, from: NodeName, to: NodeName): boolean {
+    return this.#links.some((one) => linkName(one.plan) === link && !one.joins(from, to));
   }
 
   isTooLarge(from: NodeName, to: NodeName, bytes: () => number): boolean {
@@ -162,6 +178,8 @@ export class Network {
   isCut(from: NodeName, to: NodeName): boolean {
     const dark = this.#dark;
     if (dark.size > 0 && from !== to && (dark.has(from) || dark.has(to))) return true;
+    const links = this.#links;
+    if (links.length > 0 && from !== to && !links.some((one) => one.joins(from, to))) return true;
     const isOneWay = (): boolean => this.#has(from, "mute") || this.#has(to, "deaf");
     if (this.#linkFaults.size > 0 && from !== to && (isOneWay() || this.#meets(from, to, "down")))
       return true;
