@@ -204,7 +204,7 @@ const SYSTEM = [
     isLowPriority: true,
     count: countSeeds,
   },
-  clusters("failures", "lost nodes, lost quorum, hung disks", 320, [
+  clusters("failures", "lost nodes, lost quorum, hung disks", 700, [
     "detours",
     "failing-disk",
     "hangs",
@@ -213,6 +213,7 @@ const SYSTEM = [
     "power-cut-events",
     "quorum",
     "recovery",
+    "second-network",
     "server-pairs",
     "unfenceable-peer",
     "waiting-clients",

@@ -242,8 +242,8 @@ export interface QuorateClient
    * Unix socket.
    */
   rotateKeys(request: { begin: boolean; by: string }): Promise<readonly KeyProgress[]>;
-  /** Runs the preflight checks on all nodes, which takes up to a minute. */
-  preflight(): Promise<PreflightReport>;
+  /** Runs the preflight checks on all nodes, which takes up to a minute, or tests one link. */
+  preflight(request?: { link?: string }): Promise<PreflightReport>;
   /** Asks the nodes which block devices they lack, and which resources they start at boot. */
   findDevices(
     names: readonly string[],
@@ -347,8 +347,10 @@ export function connectClient(options: ClientOptions): QuorateClient {
     ...loginCalls(open(LoginServiceClient), limits),
     ...notifyCalls(open(NotifyServiceClient), limits),
     ...operateCalls(open(OperateServiceClient), limits),
-    async preflight() {
-      return preflightReportFromProto(await unaryCall(preflight, "preflight", {}, limits.fence));
+    async preflight(request = {}) {
+      return preflightReportFromProto(
+        await unaryCall(preflight, "preflight", request, limits.fence),
+      );
     },
     async findDevices(names, resources = []) {
       const request = { names: [...names], resources: resources.map(bootSubjectToProto) };

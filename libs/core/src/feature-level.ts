@@ -89,6 +89,8 @@ export const FAILED_MIGRATION_LEVEL = 9;
 export const HANDOVER_LEVEL = 10;
 /** From this level on, every executor answers looks (ADR 0052). */
 export const LOOK_LEVEL = 10;
+/** Members record their failed links, and the DC is chosen by them. */
+export const LINK_FAULTS_LEVEL = 10;
 /** From this level on, a claim does not repeat a history that the log has (ADR 0006). */
 export const SHORT_CLAIM_LEVEL = 9;
 /** From this level on, snapshots have a format that release 0.8.0 refuses. */

@@ -512,6 +512,32 @@ export const OF_DC = {
     command: "quorate node replace {node}",
     delayMs: 18_000,
   },
+  "link-down": {
+    summary: "Link {links} is down {nodes}",
+    remedy: "Check the cable, the switch and the firewall, with: {command}",
+    command: "quorate preflight",
+    delayMs: 15_000,
+    accept: "possible",
+    legacy: "none",
+  },
+  "link-bus": {
+    summary: "The bus cannot use link {links} {nodes}, so a broken cable can get a node fenced",
+    remedy: "Open TCP port {port} on that network, and test it with: {command}",
+    command: "quorate preflight",
+    delayMs: 15_000,
+    causes: ["bus", "bus-config"],
+    accept: "possible",
+    legacy: "none",
+  },
+  "bus-routes": {
+    summary: "The nats-servers have no route {nodes}",
+    remedy: "Open their route port (6222), and test it with: {command}",
+    command: "quorate preflight",
+    delayMs: 15_000,
+    causes: ["bus", "bus-config"],
+    accept: "possible",
+    legacy: "none",
+  },
 } as const;
 
 /** Found in the replicated state. Every node shows them at once, and the DC announces them. */

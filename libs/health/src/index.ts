@@ -80,10 +80,11 @@ export {
 export { isSameCopy, runningCopies } from "./replication/running-copies.ts";
 export type { CopyId, ReplicatingAgent, RunningCopy } from "./replication/running-copies.ts";
 export { agentNoteFindings } from "./rules/agent-notes.ts";
+export { type LinkFault, linkFindings } from "./rules/links.ts";
 export { storageFindings } from "./rules/storage.ts";
-export { TIMED_OUT, completeFacts, readFacts } from "./preflight/node-facts.ts";
+export { TIMED_OUT, completeFacts, readFacts, readPeerFacts } from "./preflight/node-facts.ts";
 export type { Fact, NodeFacts, PacemakerFacts } from "./preflight/node-facts.ts";
-export { compareRows, evaluatePreflight } from "./preflight/evaluate-preflight.ts";
+export { compareRows, evaluateLink, evaluatePreflight } from "./preflight/evaluate-preflight.ts";
 export type { PreflightRow } from "./preflight/evaluate-preflight.ts";
 export { elapsedText } from "./preflight/check-machines.ts";
 export { isFailedStart } from "./preflight/check-starts.ts";

@@ -14,7 +14,7 @@ export type {
   Progress,
 } from "./types.ts";
 export { Isolation } from "./isolation-detector.ts";
-export { Peer } from "./peer.ts";
+export { MISSING_INTERVALS, Peer } from "./peer.ts";
 export { LocalProgress } from "./local-service-liveness.ts";
 export { KeyRollout } from "./key-rollout.ts";
 export { MembershipLoop } from "./membership-loop.ts";

@@ -29,13 +29,16 @@ const beatOf = (sequence: number, link: string): Beat => ({
 function bench(links: readonly string[]) {
   const membership = createMembership({ ...CONFIG, links }, { bootId: "boot-a", session: "A" }, 0);
   const sent = new Set<string>();
+  const reportedAtMs: number[] = [];
   let nowMs = 0;
   const step = (input: MembershipInput): void => {
     for (const effect of membership.step(input)) {
       if (effect.kind === "sendBeat") sent.add(effect.link);
+      else reportedAtMs.push(nowMs);
     }
   };
   return {
+    reportedAtMs,
     use: (now: readonly string[]) => step({ kind: "links", nowMs, links: now }),
     hear: (sequence: number, link: string, linkSequence?: number) => {
       const beat = beatOf(sequence, link);
@@ -142,4 +145,14 @@ test("heartbeats skipped on a backup link do not count as lost", () => {
   expect(lost()).toEqual([["bus", 0]]);
   hear(7, "bus", 4);
   expect(lost()).toEqual([["bus", 1]]);
+});
+
+test("a link whose heartbeats go missing is reported before it is down", () => {
+  const { hear, run, reportedAtMs } = bench(["lan", "san"]);
+  hear(1, "lan");
+  for (let sequence = 1; sequence <= 7; sequence += 1) {
+    hear(sequence, "san");
+    run();
+  }
+  expect(reportedAtMs.filter((atMs) => atMs > 0)).toEqual([300, 600]);
 });

@@ -269,7 +269,8 @@ class FailureDetector implements Membership {
       const { suspicion, links } = peer.checkSilence(nowMs, limitMs);
       changed ||= suspicion;
       const known = peer.expireNewBoot(nowMs, limitMs);
-      this.#reportDue ||= suspicion || links || known;
+      const isLagging = peer.checkLag(this.#config.spareLinks ?? []);
+      this.#reportDue ||= suspicion || links || known || isLagging;
     }
     if (!this.#mayIdle(nowMs)) this.#idle.markBusy(nowMs);
     if (this.#idle.areAllReady(this.#peers.values(), nowMs)) return this.#enterIdleMode(nowMs);

@@ -86,6 +86,7 @@ export class Peer {
   #silentSinceMs: MonotonicMs | null = null;
   #lostAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #suspected = false;
+  #hasLaggingLink = false;
   #latest: Beat | null = null;
   #latestAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
 
@@ -306,6 +307,22 @@ export class Peer {
       return { suspicion: false, links };
     this.#suspected = true;
     return { suspicion: true, links };
+  }
+
+  /**
+   * Returns true if heartbeats have just gone missing on one link while they arrive on another,
+   * apart from `ignored` links. The bus can then change links before Raft's timers expire.
+   */
+  checkLag(ignored: readonly LinkName[]): boolean {
+    let [oldestMs, newestMs] = [Infinity, -Infinity];
+    for (const [link, { heardAtMs, up }] of this.#linkStates) {
+      if (!up || heardAtMs === null || ignored.includes(link)) continue;
+      oldestMs = Math.min(oldestMs, heardAtMs);
+      newestMs = Math.max(newestMs, heardAtMs);
+    }
+    const hadLaggingLink = this.#hasLaggingLink;
+    this.#hasLaggingLink = newestMs - oldestMs >= MISSING_INTERVALS * this.#config.beatIntervalMs;
+    return this.#hasLaggingLink && !hadLaggingLink;
   }
 
   /**

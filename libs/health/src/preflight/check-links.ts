@@ -1,14 +1,21 @@
-/** Checks that each node receives heartbeats from every other node on each link that they share. */
+/** Checks that heartbeats and the bus pass between all nodes on each link that they share. */
 import { type Fault, error } from "./fault.ts";
 import { listed, nodesText } from "./lists.ts";
-import type { NodeFacts } from "./node-facts.ts";
-import type { LinkNeed, Site } from "./preflight-input.ts";
+import type { Fact, NodeFacts } from "./node-facts.ts";
+import type { LinkNeed } from "./preflight-input.ts";
+
+export type LinkFacts = Pick<NodeFacts, "node" | "peers">;
+
+interface LinkSite {
+  readonly reported: readonly LinkFacts[];
+  readonly links?: readonly LinkNeed[];
+}
 
 /** If no peer receives a node's heartbeats, that node is reported once instead of once per peer. */
-export function* checkLinks({ reported, links = [] }: Site): Iterable<Fault> {
+export function* checkLinks({ reported, links = [] }: LinkSite): Iterable<Fault> {
   for (const link of linksOf(reported)) {
     const nodes = reported.filter((facts) => linksOf([facts]).includes(link));
-    const isMute = (sender: NodeFacts): boolean =>
+    const isMute = (sender: LinkFacts): boolean =>
       nodes.length > 2 && !nodes.some((receiver) => receives(receiver, sender, link));
     const senders = nodes.filter((one) => !isMute(one));
     for (const own of nodes) {
@@ -18,23 +25,46 @@ export function* checkLinks({ reported, links = [] }: Site): Iterable<Fault> {
       if (senders.length === 0) yield fault("receives no heartbeats");
       else if (isMute(own)) yield fault("its heartbeats reach no other node");
       else if (silent.length > 0) yield fault(`receives no heartbeats from ${nodesText(silent)}`);
+      yield* checkBus(own, nodes, link);
     }
   }
 }
 
-export function linksText({ reported }: Site): string | null {
+export function linksText({ reported }: LinkSite): string | null {
   const names = linksOf(reported);
   return names.length === 0 ? null : `all nodes exchange heartbeats on ${listed(names)}`;
 }
 
-function linksOf(nodes: readonly NodeFacts[]): readonly string[] {
+/** Skips the peers whose heartbeats are missing too, since the whole link is then down. */
+function* checkBus(own: LinkFacts, nodes: readonly LinkFacts[], link: string): Iterable<Fault> {
+  const closed = nodes.flatMap((peer) => {
+    const port = pathOf(own, peer, link)?.closedBusPort ?? null;
+    const passes = receives(own, peer, link) && receives(peer, own, link);
+    return port !== null && passes ? { node: peer.node, port } : [];
+  });
+  if (closed.length === 0) return;
+  const isAll = closed.length === nodes.length - 1;
+  const whom = isAll ? "any other nats-server" : `the nats-server of ${nodesText(closed)}`;
+  const { port } = closed[0]!;
+  const remedy = `open TCP port ${port} on that network, and let nats-server listen there`;
+  yield error(own.node, `cannot connect to ${whom} on link ${link}`, remedy);
+}
+
+function linksOf(nodes: readonly LinkFacts[]): readonly string[] {
   const all = nodes.flatMap(({ peers }) => peers ?? []).flatMap(({ links }) => links);
   return [...new Set(all.map(({ link }) => link))].toSorted();
 }
 
-function receives({ peers }: NodeFacts, sender: NodeFacts, name: string): boolean {
-  const links = peers?.find(({ node }) => node === sender.node)?.links ?? [];
-  return links.some(({ link, isHeard }) => link === name && isHeard);
+function receives(own: LinkFacts, sender: LinkFacts, name: string): boolean {
+  return pathOf(own, sender, name)?.isHeard === true;
+}
+
+function pathOf(
+  { peers }: LinkFacts,
+  peer: LinkFacts,
+  name: string,
+): Fact<"peers">["links"][number] | undefined {
+  return peers?.find(({ node }) => node === peer.node)?.links.find(({ link }) => link === name);
 }
 
 function remedyFor(name: string, links: readonly LinkNeed[]): string {

@@ -1,7 +1,8 @@
 /** Makes the report of `quorate preflight`. The facts come from @quorate/machine. */
+import { type LinkFacts, checkLinks } from "./check-links.ts";
 import { CHECKS, type CheckFault, faultsOf } from "./checks.ts";
 import { note, warning } from "./fault.ts";
-import { type PreflightInput, siteOf } from "./preflight-input.ts";
+import { type LinkNeed, type PreflightInput, siteOf } from "./preflight-input.ts";
 
 /** A fault or a passed check, in its released form. */
 export type PreflightRow = Pick<CheckFault, "check" | "node" | "level" | "text" | "remedy">;
@@ -29,6 +30,23 @@ export function evaluatePreflight(input: PreflightInput): readonly PreflightRow[
     if (text !== null) rows.set(check, { check, ...note(null, text, null) });
   }
   return [...rows.values()].toSorted(compareRows);
+}
+
+/** Returns the faults of one link. `nodes` are on it, and lack `peers` if they are silent. */
+export function evaluateLink(link: LinkNeed, nodes: readonly LinkFacts[]): readonly PreflightRow[] {
+  const reported = nodes.map(({ node, peers }) => ({
+    node,
+    peers: (peers ?? []).map((peer) => ({
+      ...peer,
+      links: peer.links.filter((one) => one.link === link.name),
+    })),
+  }));
+  const untested = reported
+    .filter(({ peers }) => nodes.length > 1 && peers.every(({ links }) => links.length === 0))
+    .map(({ node }) => warning(node, `has not tested link ${link.name}`, null));
+  return [...checkLinks({ reported, links: [link] }), ...untested]
+    .map((fault) => ({ check: "links", ...fault }))
+    .toSorted(compareRows);
 }
 
 /** Orders rows by severity (worst first), then by check, then by node. */

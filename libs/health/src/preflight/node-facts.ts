@@ -45,7 +45,15 @@ const NODE_FACTS = {
   /** The addresses that each node name resolves to here, or null if the lookup timed out. */
   names: [{ name: "string", addresses: { orNull: ["string"] } }],
   /** Whether each peer's heartbeats arrive. Null on a machine that has not joined yet. */
-  peers: { orNull: [{ node: "string", links: [{ link: "string", isHeard: "boolean" }] }] },
+  peers: {
+    orNull: [
+      {
+        node: "string",
+        /** `closedBusPort` is set if the peer's nats-server cannot be reached on this link. */
+        links: [{ link: "string", isHeard: "boolean", closedBusPort: { orNull: "number" } }],
+      },
+    ],
+  },
   devices: [
     {
       /** The name that the CIB uses for the block device. */
@@ -177,6 +185,15 @@ export const TIMED_OUT = "it timed out";
 export function readFacts(text: string): NodeFacts | null {
   try {
     return completeFacts(JSON.parse(text));
+  } catch {
+    return null;
+  }
+}
+
+/** Like `readFacts`, for the result of a test of the links. */
+export function readPeerFacts(text: string): NodeFacts["peers"] {
+  try {
+    return readShaped(NODE_FACTS.peers, JSON.parse(text)) as NodeFacts["peers"];
   } catch {
     return null;
   }

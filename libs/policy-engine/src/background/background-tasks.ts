@@ -12,6 +12,7 @@ import { DeliveryHandover } from "./delivery-handover.ts";
 import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
 import { ExecutorRestartWatch } from "./executor-restart-watch.ts";
 import { type HostKeyPorts, HostKeySync } from "./host-key-sync.ts";
+import { type LinkPorts, LinkWatch } from "./link-watch.ts";
 import { MoveLeaseWatch } from "./move-lease-watch.ts";
 import { NearMissReporter } from "./near-miss-reporter.ts";
 import { type NetworkFilePorts, NetworkSync } from "./sync-cluster-address-file.ts";
@@ -36,6 +37,8 @@ export interface BackgroundPorts {
   readonly deviceChecks: DeviceCheckPorts;
   readonly patrol: PatrolPorts;
   readonly networkFile: NetworkFilePorts;
+  /** If absent, only heartbeats test the links. */
+  readonly links?: LinkPorts;
   /** If absent, this node's attachment to the networks of its clients is unknown. */
   readonly networks?: NetworkPorts;
   /** If absent, this node shares no SSH host keys. */
@@ -112,6 +115,7 @@ export class BackgroundTasks {
       writeProbe,
       new ReplicationWatch(context, this.attributes, ports.checkReplication),
       this.problems,
+      new LinkWatch(context, this.attributes, ports.links),
       new MoveLeaseWatch(context),
       new NearMissReporter(context),
       new DeviceChecker(context, ports.deviceChecks),

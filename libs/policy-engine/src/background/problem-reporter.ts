@@ -13,6 +13,7 @@ import {
   conditionKey,
   covers,
   entryOf,
+  linkFindings,
   maskedProblems,
   parseAcceptances,
   weigh,
@@ -33,6 +34,7 @@ import {
 import { ProblemDebounce } from "../problems/problem-debounce.ts";
 import { problemEvents } from "../problems/problem-events.ts";
 import { sharedDiskFindings } from "../problems/shared-disks.ts";
+import { linkFaults } from "../node-state/link-faults.ts";
 import { isClusterStopped } from "../node-state/stopped-cluster.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
@@ -172,6 +174,7 @@ export class ProblemReporter {
       ...withHolds(services, lastingHolds(engine, progress, wallMs), replica),
       ...clusterFindings(replica, wallMs),
       ...sharedDiskFindings(replica),
+      ...linkFindings(linkFaults(replica)),
       ...voteFindings(replica, storeless()),
       ...(unready() ?? announced.filter(isOfReadiness)),
       ...(shared?.() ?? announced.filter(({ kind }) => kind === "shared-node")),

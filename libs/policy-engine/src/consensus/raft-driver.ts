@@ -11,6 +11,7 @@ import type { LocalObservations } from "../io/local-observations.ts";
 import type { Replica } from "@quorate/replica";
 import type { StepOutput } from "../io/step-output.ts";
 import { isAskedToLeave } from "../node-state/leave-request.ts";
+import { brokenPaths, linkFaults } from "../node-state/link-faults.ts";
 
 export interface RaftDriverOptions {
   readonly config: Pick<
@@ -176,7 +177,7 @@ export function cannotLead(report: MembershipReport | null, node: NodeName): boo
 
 /**
  * Sorts nodes into campaign order. Witnesses and leaving nodes come last, because they would only
- * transfer leadership again.
+ * transfer leadership again. Of the others, those with the fewest failed links come first.
  */
 function byRank(
   nodes: readonly NodeName[],
@@ -185,5 +186,12 @@ function byRank(
   const last = new Set(
     nodes.filter((node) => witnesses.includes(node) || isAskedToLeave(replica.cib, node)),
   );
-  return nodes.toSorted((a, b) => Number(last.has(a)) - Number(last.has(b)) || (a < b ? -1 : 1));
+  const faults = linkFaults(replica);
+  const broken = new Map(nodes.map((node) => [node, brokenPaths(faults, node).size]));
+  return nodes.toSorted(
+    (a, b) =>
+      Number(last.has(a)) - Number(last.has(b)) ||
+      broken.get(a)! - broken.get(b)! ||
+      (a < b ? -1 : 1),
+  );
 }

@@ -44,6 +44,7 @@ import { AttributeDampening } from "./attribute-dampening.ts";
 import { Executors } from "./transition/executors.ts";
 import { FencedNodeMonitor } from "./fencing/fenced-node-monitor.ts";
 import { LeadershipTransfer } from "./view/leadership-transfer.ts";
+import { LinkPreference } from "./view/link-preference.ts";
 import { ClusterStop, type DcActivity } from "./view/cluster-stop.ts";
 import { CrashLoops } from "./view/crash-loops.ts";
 import { Readmission } from "./view/readmission.ts";
@@ -104,6 +105,7 @@ export class Dc {
   readonly #liveness: Liveness;
   readonly #plugs: Pick<PlugReaderOptions, "recorder" | "lag">;
   readonly #rejoining: RejoiningVoters;
+  readonly #linkPreference: LinkPreference;
   readonly #transitions: TransitionController;
   readonly #fencedNodes: FencedNodeMonitor = new FencedNodeMonitor();
   readonly #lastHeartbeats: LastHeartbeats = new LastHeartbeats();
@@ -135,6 +137,7 @@ export class Dc {
     this.#cibBefore = options.replica.cib;
     const { node, session, nodeActionLimit } = options.config;
     this.#rejoining = new RejoiningVoters(this.#replica, this.#config.initialDeadTimeMs);
+    this.#linkPreference = new LinkPreference(node, this.#replica);
     this.#transitions = new TransitionController({
       node,
       session,
@@ -245,6 +248,7 @@ export class Dc {
       dampening: new AttributeDampening(),
       viewProposedAtMs: null,
     };
+    this.#linkPreference.reset();
     this.#transitions.closeOpenFences(time);
     this.#advance(time);
   }
@@ -329,6 +333,7 @@ export class Dc {
     const proposedAtMs = leading.viewProposedAtMs ?? time.nowMs;
     if (time.nowMs - proposedAtMs > PROPOSAL_TIMEOUT_MS) leading.viewProposedAtMs = null;
     this.#advance(time);
+    this.#preferBetterLinks(leading, time);
   }
 
   onExecutorReply(
@@ -612,6 +617,17 @@ export class Dc {
     const missing = isDue ? executors.missing : [];
     if (executors.authority !== null && executors.missing.length === 0) transfer.onAllAnswered();
     transfer.consider({ report, mustBeFenced, leaves, missing }, time);
+  }
+
+  /** A transfer would delay a failover, so it waits until the cluster has no work at all. */
+  #preferBetterLinks({ transfer }: Leading, time: Time): void {
+    const successors = this.#linkPreference.successors(time.nowMs);
+    const report = this.#report;
+    if (successors.length === 0 || report === null || !this.isIdle || !this.isSettled) return;
+    const { drills, unreached } = this.#replica;
+    const isWaiting = this.#liveness.suspects.length > 0 || unreached.size > 0;
+    if (isWaiting || this.#transitions.isFencingNeeded || drills.current !== null) return;
+    if (transfer.handOverTo(successors, report, time)) this.#linkPreference.onTransfer(time.nowMs);
   }
 
   #changeView(leading: Leading, proposal: ViewProposal, time: Time): boolean {

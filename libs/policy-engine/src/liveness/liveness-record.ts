@@ -20,7 +20,7 @@ const CRASH_LOOP_HOLD_MS = 12_000;
  * Why a node gets more time than `pause-tolerance`. The first three also excuse missing heartbeats.
  * - `announcement`: `quorate node expect-pause`.
  * - `boot`: the node has not been admitted since the cluster started.
- * - `outage`: the node has not been reached since this node regained quorum.
+ * - `outage`: the node has not been reached since the cluster could commit again.
  * - `pause`: its heartbeats have only just resumed.
  * - `restart`: its services are starting.
  * - `crash-loop`: its executor keeps restarting, and the next process may be stable.

@@ -164,6 +164,41 @@ describe("after quorum has returned", () => {
   });
 });
 
+describe("after an election during which heartbeats have passed", () => {
+  function elected(durationMs) {
+    const b = bench(null);
+    b.liveness.onRaftStatus({ leader: null });
+    b.run(durationMs);
+    b.liveness.onRaftStatus({ leader: "n1" });
+    return b;
+  }
+
+  test.each([
+    [20_000, "60000 outage"],
+    [4_000, "5000"],
+  ])("that took %i ms, an executor has the record %s", (durationMs, want) => {
+    const b = elected(durationMs);
+    b.ask();
+    expect(b.record()).toBe(want);
+  });
+
+  test("a node that falls silent only then gets no hold", () => {
+    const b = elected(20_000);
+    b.see(SILENT);
+    expect(b.leftMs()).toBe(0);
+  });
+
+  test("the leader whose crash has caused it gets no hold", () => {
+    const b = bench(null);
+    b.see(SILENT);
+    b.liveness.onRaftStatus({ leader: null });
+    b.run(2_000);
+    b.liveness.onRaftStatus({ leader: "n1" });
+    b.run(50);
+    expect(b.liveness.isCondemned("n3")).toBe(true);
+  });
+});
+
 describe("an executor that does not answer", () => {
   test.each([
     { tolerance: null, n3: {}, want: "5000" },

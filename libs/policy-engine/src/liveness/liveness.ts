@@ -128,6 +128,17 @@ export class Liveness {
     this.update();
   }
 
+  /** Call with every Raft status. Two voters have the hold `election` instead of an outage. */
+  onRaftStatus({ leader }: { readonly leader: NodeName | null }): void {
+    const report = this.#report;
+    if (leader === null) return this.#quorumLoss.onLeaderLost();
+    const outageMs = this.#pair === null ? this.#options.rules.commandDeadTimeMs : Infinity;
+    this.#quorumLoss.onLeader(report ?? { peers: [] }, this.#nowMs, outageMs);
+    // Ends the wait for the peers whose heartbeats arrive
+    if (report !== null)
+      this.#quorumLoss.onReport(report, this.#nowMs, this.#options.rules.initialDeadTimeMs);
+  }
+
   /**
    * Names the other voter in two-node mode, or null. No majority can suspect that peer, and an
    * election is the round trip that it owes until a leader has committed an entry.

@@ -1,6 +1,8 @@
 /**
  * This node's own losses of quorum: how long it waits before it applies `no-quorum-policy`, and
- * which peers it has not reached since quorum returned. Source: decision "Suspects".
+ * which peers it has not reached since the last outage. An outage is a time in which nothing can be
+ * committed, because no majority exchanges heartbeats, or elects a leader.
+ * Source: decision "Suspects".
  */
 import type { NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
@@ -20,27 +22,45 @@ export interface QuorumWaitLimits {
 export class QuorumLoss {
   /** How long this process has run without quorum, or null while it has quorum. */
   #durationMs: number | null = null;
+  /** How long this process has run with quorum but without a leader, or null if it knows one. */
+  #leaderlessMs: number | null = null;
   #hadQuorum = false;
   /**
    * Switch ports recover seconds apart, and the bus later than the heartbeats. These are the peers
    * that some voter still misses, and those whose executors have not answered, with the time of the
-   * records (liveness.ts) at which quorum returned.
+   * records (liveness.ts) at which the outage ended.
    */
   readonly #unheard = new Map<NodeName, number>();
   readonly #unanswered = new Map<NodeName, number>();
 
   advance(elapsedMs: number): void {
     if (this.#durationMs !== null) this.#durationMs += elapsedMs;
+    else if (this.#leaderlessMs !== null) this.#leaderlessMs += elapsedMs;
+  }
+
+  onLeaderLost(): void {
+    this.#leaderlessMs ??= 0;
+  }
+
+  /** An election that takes less than `outageMs` is no outage, or every failover would wait. */
+  onLeader({ peers }: Pick<MembershipReport, "peers">, nowMs: number, outageMs: number): void {
+    if ((this.#leaderlessMs ?? 0) >= outageMs) this.#endOutage(peers, nowMs);
+    this.#leaderlessMs = null;
+  }
+
+  #endOutage(peers: MembershipReport["peers"], nowMs: number): void {
+    for (const { node } of peers) {
+      if (!this.#unheard.has(node)) this.#unheard.set(node, nowMs);
+      if (this.#hadQuorum) this.#unanswered.set(node, nowMs);
+    }
   }
 
   /** A peer is awaited for `limitMs`. A further outage does not renew that time. */
   onReport({ connectedQuorum, peers }: MembershipReport, nowMs: number, limitMs: number): void {
     if (!connectedQuorum) return void (this.#durationMs ??= 0);
-    const isBack = this.#durationMs !== null;
+    if (this.#durationMs !== null) this.#endOutage(peers, nowMs);
     const isOver = (sinceMs = Infinity): boolean => nowMs - sinceMs >= limitMs;
     for (const { node, mutual, suspectedBy, majoritySuspects } of peers) {
-      if (isBack && !this.#unheard.has(node)) this.#unheard.set(node, nowMs);
-      if (isBack && this.#hadQuorum) this.#unanswered.set(node, nowMs);
       // A single broken path can leave a peer suspected by a minority indefinitely
       const isMissed = isOver(this.#unheard.get(node)) ? majoritySuspects : true;
       if (!isMissed || (mutual && suspectedBy.length === 0)) this.#unheard.delete(node);
@@ -54,7 +74,7 @@ export class QuorumLoss {
     this.#unanswered.delete(node);
   }
 
-  /** Returns when quorum returned, if the outage may still explain the node's symptom. */
+  /** Returns when the outage ended, if it may still explain the node's symptom. */
   awaitedSinceMs(node: NodeName, isSilent: boolean): number | null {
     return this.#unheard.get(node) ?? (isSilent ? null : (this.#unanswered.get(node) ?? null));
   }

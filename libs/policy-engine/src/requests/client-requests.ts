@@ -21,6 +21,7 @@ import { doubtAboutBoot, isOtherMachine, runningBoots } from "../node-state/new-
 import type { Packet } from "../io/packet.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
 import { type Command, type CommandOutcome, type Replica, cleanupRefusal } from "@quorate/replica";
+import { failedLinks } from "../node-state/link-faults.ts";
 import type { StepOutput } from "../io/step-output.ts";
 import type { Liveness } from "../liveness/liveness.ts";
 import { type RecentContacts, refusedConfirmation } from "../liveness/fence-confirmation-guard.ts";
@@ -134,7 +135,10 @@ export class ClientRequests {
     const maySend = (command: Command): boolean =>
       (migration.isOperating || isPartOfLeaving(command)) &&
       this.#unknownToLeader(command) === null;
-    this.forward(this.#requests.due(time.nowMs, observations.raft.leader, maySend), time);
+    const { leader } = observations.raft;
+    const peer = observations.report?.peers.find(({ node }) => node === leader);
+    const hasFailedLink = peer?.state === "alive" && failedLinks(peer) > 0;
+    this.forward(this.#requests.due(time.nowMs, leader, maySend, hasFailedLink), time);
   }
 
   /** Fails the writes and reads that have timed out. */

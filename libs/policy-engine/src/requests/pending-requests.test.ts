@@ -51,3 +51,15 @@ test.each([
     want: "||||1||",
   },
 ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
+
+test("only an attribute is repeated sooner while a link to the leader has failed", () => {
+  const requests = new PendingRequests(10_000);
+  for (const kind of ["attribute", "cib"]) requests.add(kind, { kind } as never, 0);
+  const due = (nowMs: number, hasFailedLink: boolean): string[] =>
+    requests.due(nowMs, "n1", () => true, hasFailedLink).map(({ kind }) => kind);
+  expect([due(0, false), due(600, false), due(650, true)]).toEqual([
+    ["attribute", "cib"],
+    [],
+    ["attribute"],
+  ]);
+});

@@ -3,6 +3,11 @@ import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { Command } from "@quorate/replica";
 
 const RESEND_MS = 1_000;
+/**
+ * While the bus changes to another link, packets are lost. An attribute may report the very same
+ * fault, and start a failover. Other commands can be too large to repeat this often.
+ */
+const ATTRIBUTE_RESEND_MS = 150;
 
 interface Waiting {
   readonly command: Command;
@@ -34,17 +39,20 @@ export class PendingRequests {
 
   /**
    * Returns the commands to send to the leader now: commands that are new, are due for a resend, or
-   * were sent to a previous leader.
+   * were sent to a previous leader. `hasFailedLink` is about the links to the leader.
    */
   due(
     nowMs: MonotonicMs,
     leader: NodeName | null,
     maySend: (command: Command) => boolean = () => true,
+    hasFailedLink: boolean = false,
   ): readonly Command[] {
     if (leader === null) return [];
+    const pauseMs = ({ kind }: Command): number =>
+      hasFailedLink && kind === "attribute" ? ATTRIBUTE_RESEND_MS : RESEND_MS;
     const due = [...this.#waiting.values()].filter(
       ({ command, sentAtMs, sentTo }) =>
-        maySend(command) && (sentTo !== leader || nowMs - sentAtMs >= RESEND_MS),
+        maySend(command) && (sentTo !== leader || nowMs - sentAtMs >= pauseMs(command)),
     );
     for (const waiting of due) {
       waiting.sentAtMs = nowMs;

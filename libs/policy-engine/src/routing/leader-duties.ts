@@ -2,6 +2,7 @@
 import { serializeCib } from "@quorate/cib";
 import { FEATURE_LEVEL, type NodeName, type Time } from "@quorate/core";
 import { INITIAL_CIB_REQUEST } from "@quorate/replica";
+import { byWorkingLinks } from "../node-state/link-faults.ts";
 import type { EngineParts } from "./engine-parts.ts";
 
 export class LeaderDuties {
@@ -47,8 +48,11 @@ export class LeaderDuties {
     const { observations, config, store, consensus, witness } = this.#parts;
     if (!observations.leads) return;
     const { node } = config;
-    const others = store.electorate.voters.filter((name) => name !== node);
-    consensus.transferLeadership(others.filter((name) => !witness.has(name)));
+    const ranked = byWorkingLinks(observations.report?.peers ?? []).map((peer) => peer.node);
+    const others = store.electorate.voters
+      .filter((name) => name !== node && !witness.has(name))
+      .toSorted((a, b) => ranked.indexOf(a) - ranked.indexOf(b));
+    consensus.transferLeadership(others);
   }
 
   /** A witness is no DC. Nor is a node that cannot raise the level, but an older release can be. */

@@ -51,11 +51,12 @@ export class RaftOutput {
   }
 
   #onStatus(status: RaftStatus): void {
-    const { observations, maintenance, consensus, dc, members, out } = this.#parts;
+    const { observations, liveness, maintenance, consensus, dc, members, out } = this.#parts;
     const isNewLeader = status.leader !== observations.raft.leader;
     // A leader that takes over from its peer enters a new term without stepping down
     const isTenureOver = status.role !== "leader" || status.term !== observations.raft.term;
     observations.raft = status;
+    liveness.onRaftStatus(status);
     if (isNewLeader) maintenance.onLeader();
     if (status.leader !== null) consensus.onLeader();
     if (isTenureOver && dc.leading) dc.stepDown();

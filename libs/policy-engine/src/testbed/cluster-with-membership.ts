@@ -37,6 +37,8 @@ export class TestCluster {
   readonly witnesses: string[] = [];
   /** A change affects only the engines that start afterwards. */
   hasWatchdog = false;
+  /** Unless executors answer pings, every DC soon hands over. */
+  answersPings = false;
   readonly claims: { readonly from: string; readonly term: number }[] = [];
   /** The highest feature level that a node claims to support, if it poses as an older release. */
   readonly supported: Map<string, number> = new Map();
@@ -190,7 +192,14 @@ export class TestCluster {
       }
       case "executorRequest": {
         const { request, token, node: to } = effect;
-        if (request.kind !== "claim" || (to !== node && !this.#reaches(node, to))) return;
+        if (to !== node && !this.#reaches(node, to)) return;
+        if (request.kind === "acknowledge" && this.answersPings) {
+          const reply = { kind: "accepted", sequence: 0 } as const;
+          this.#queue.push(() =>
+            this.give(node, { kind: "executorReply", node: to, token, reply }),
+          );
+        }
+        if (request.kind !== "claim") return;
         const { authority } = request;
         this.claims.push({ from: node, term: authority.term });
         const known = { node: to, bootId: this.bootIdOf(to), session: `x-${to}`, authority };

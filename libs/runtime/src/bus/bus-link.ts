@@ -39,6 +39,11 @@ export interface LinkOptions extends BusLogin {
   readonly tls?: BusTlsFiles;
   /** If true, the connection does not receive its own published messages. */
   readonly noEcho?: boolean;
+  /**
+   * Set for a direct connection to another node's server. Unless it publishes, it has no timers, so
+   * its owner must ping it. While this returns true, a failure is neither urgent nor logged.
+   */
+  readonly isStandby?: () => boolean;
   /** Returns option overrides for the server at this index of the list. */
   readonly forServer?: (index: number) => Omit<LinkOptions, "name" | "forServer">;
 }
@@ -55,6 +60,8 @@ export interface Link {
   readonly lost: Promise<string>;
   /** Bytes published since the server last answered a ping. */
   unconfirmedBytes: number;
+  /** Resolves with false, and closes the connection, unless the server answers in time. */
+  readonly ping: () => Promise<boolean>;
   /** Shortens the ping interval until the server has confirmed all published bytes. */
   readonly pingSoon: () => void;
   /** Number of requests awaiting a reply on this connection. */
@@ -135,14 +142,15 @@ export async function openLink(server: string, index: number, common: LinkOption
     options,
     lost: Promise.resolve(""),
     unconfirmedBytes: 0,
+    ping: () => Promise.resolve(false),
     pingSoon: () => {},
     pendingRequests: 0,
   };
   const closed = connection
     .closed()
     .then((error) => (error === undefined ? "closed by the server" : reasonOf(error)));
-  const { lost, pingSoon } = pingUntilSilent(link);
-  return Object.assign(link, { lost: Promise.race([closed, lost]), pingSoon });
+  const { lost, ...pings } = pingUntilSilent(link);
+  return Object.assign(link, { lost: Promise.race([closed, lost]), ...pings });
 }
 
 async function logIn(
@@ -215,34 +223,39 @@ function probeTcp(server: string): Promise<void> {
 }
 
 /** Pings the server at the thread's shared wake-ups, until the connection is lost. */
-function pingUntilSilent(link: Link): Pick<Link, "lost" | "pingSoon"> {
+function pingUntilSilent(link: Link): Pick<Link, "lost" | "ping" | "pingSoon"> {
   const lost = Promise.withResolvers<string>();
   let stopExtra: (() => void) | null = null;
-  let isWaiting = false;
-  const ping = async (): Promise<void> => {
-    if (link.connection.isClosed()) return lost.resolve("closed");
-    if (isWaiting) return;
-    isWaiting = true;
+  let waiting: Promise<boolean> | null = null;
+  const pingNow = async (): Promise<boolean> => {
     const before = link.unconfirmedBytes;
     if (!(await answersPing(link))) {
       void link.connection.close();
-      return lost.resolve(`no answer to a ping for ${PING_TIMEOUT_MS} ms`);
+      lost.resolve(`no answer to a ping for ${PING_TIMEOUT_MS} ms`);
+      return false;
     }
     link.unconfirmedBytes -= before;
-    isWaiting = false;
-    if (link.unconfirmedBytes > 0) return;
+    waiting = null;
+    if (link.unconfirmedBytes > 0) return true;
     stopExtra?.();
     stopExtra = null;
+    return true;
+  };
+  const ping = (): Promise<boolean> => {
+    if (!link.connection.isClosed()) return (waiting ??= pingNow());
+    lost.resolve("closed");
+    return Promise.resolve(false);
   };
   const pingEvery = (ms: number): (() => void) => every(ms, () => void ping(), { ref: false });
-  const stop = pingEvery(QUIET_PING_INTERVAL_MS);
+  const stop = link.options.isStandby === undefined ? pingEvery(QUIET_PING_INTERVAL_MS) : null;
   let isLost = false;
   return {
     lost: lost.promise.finally(() => {
       isLost = true;
-      stop();
+      stop?.();
       stopExtra?.();
     }),
+    ping,
     pingSoon() {
       if (!isLost) stopExtra ??= pingEvery(PING_INTERVAL_MS);
     },

@@ -61,6 +61,8 @@ export interface Bus {
    */
   request(subject: string, payload: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
   connected(): boolean;
+  /** True if the server answers now. Otherwise the bus connects again. Takes at most 2 s. */
+  ping(): Promise<boolean>;
   /**
    * Replaces the server list. If the current server is not in the new list, the bus keeps using
    * that server until another server is connected, so that no request is lost.
@@ -82,8 +84,6 @@ export interface Bus {
 export interface BusOptions extends LinkOptions {
   /** The server URLs in order of preference. The first URL is that of this node's own server. */
   readonly servers: readonly string[];
-  /** True if all URLs name one server. The bus then does not wait for the first URL on startup. */
-  readonly isOneServer?: boolean;
   readonly log: Logger;
 }
 
@@ -95,6 +95,7 @@ const BUS_PAYLOAD_BYTES_MAX = 1_048_576;
  */
 const UNCONFIRMED_BYTES_MAX = 32 * 1_048_576;
 const RETRY_MS = 100;
+const STANDBY_RETRY_MS = 2_000;
 /** For this long after startup, the bus tries only this node's own ("home") server. */
 const HOME_FIRST_MS = 1_500;
 const HOME_CHECK_MS = 2_000;
@@ -167,18 +168,34 @@ class NatsBus implements Bus {
   constructor(options: BusOptions) {
     this.#servers = options.servers;
     this.#log = options.log;
-    const { servers: _servers, log: _log, isOneServer = false, ...linkOptions } = options;
-    this.#waitsForHome = !isOneServer;
+    const { servers: _servers, log: _log, ...linkOptions } = options;
+    this.#waitsForHome = options.isStandby === undefined;
     this.#linkOptions = linkOptions;
   }
 
   start(): void {
     void this.#connect();
-    const check = (): void => {
-      this.#forgetSeen();
-      void this.#move();
-    };
-    this.#stopHomeChecks = every(HOME_CHECK_MS, check, { ref: false });
+    if (this.#linkOptions.isStandby === undefined)
+      this.#stopHomeChecks = every(HOME_CHECK_MS, () => this.#checkHome(), { ref: false });
+  }
+
+  async ping(): Promise<boolean> {
+    const link = this.#active;
+    if (link === null) return false;
+    this.#checkHome();
+    if (await link.ping()) return true;
+    // By then, `connected` is false
+    await link.lost;
+    return false;
+  }
+
+  #checkHome(): void {
+    this.#forgetSeen();
+    void this.#move();
+  }
+
+  get #isStandby(): boolean {
+    return this.#linkOptions.isStandby?.() === true;
   }
 
   useServers(servers: readonly string[]): void {
@@ -312,8 +329,12 @@ class NatsBus implements Bus {
           if (this.#stop.signal.aborted || this.#active !== null) void link.connection.close();
           else this.#use(link);
         } catch (error) {
-          this.#warnNoServer(error);
-          await sleep(RETRY_MS, undefined, { signal: this.#stop.signal }).catch(() => undefined);
+          if (!this.#isStandby) this.#warnNoServer(error);
+          const { signal } = this.#stop;
+          const pause = this.#isStandby
+            ? sleep(STANDBY_RETRY_MS, undefined, { signal })
+            : sleep(RETRY_MS, undefined, { signal });
+          await pause.catch(() => undefined);
         }
       }
     } finally {
@@ -344,7 +365,8 @@ class NatsBus implements Bus {
       if (!subscription.made.has(link)) this.#subscribeOn(subscription, link);
     this.#active = link;
     this.#warnedAt = -REPEATED_WARNING_MS;
-    this.#log.info({ server: link.server, local: this.#isHome(link) }, "bus connected");
+    if (!this.#isStandby)
+      this.#log.info({ server: link.server, local: this.#isHome(link) }, "bus connected");
     this.#report();
     void link.lost.then((reason) => this.#onLost(link, reason));
   }
@@ -354,7 +376,7 @@ class NatsBus implements Bus {
     if (link !== this.#active) return;
     this.#active = null;
     if (this.#stop.signal.aborted) return;
-    this.#log.warn({ server: link.server, reason }, "bus connection lost");
+    if (!this.#isStandby) this.#log.warn({ server: link.server, reason }, "bus connection lost");
     this.#report();
     void this.#connect();
   }

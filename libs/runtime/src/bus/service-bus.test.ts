@@ -12,10 +12,9 @@ type Given = BusOptions & Required<Pick<BusOptions, "forServer">> & Pick<Bus, "c
 const used: (readonly string[])[] = [];
 vi.doMock("./bus.ts", () => ({
   connectBus: (options: BusOptions) => {
-    const isSimple = options.logins === undefined;
     const close = (): Promise<void> => Promise.resolve();
     const useServers = (list: readonly string[]): void => void used.push(list);
-    return Promise.resolve(isSimple ? options : { ...options, close, useServers });
+    return Promise.resolve({ ...options, close, useServers });
   },
 }));
 // Test files share the module cache, and must not see this mock.
@@ -57,7 +56,8 @@ test.each([
     config: { node: "n1", nats, secure: false, paths },
     log,
   });
-  expect(options).toStrictEqual({ servers, name: "executor.n1", log, ...want });
+  const methods = { close: expect.any(Function), useServers: expect.any(Function) };
+  expect(options).toStrictEqual({ servers, name: "executor.n1", log, ...want, ...methods });
 });
 
 test("during adoption, each server is tried with both the previous and the new settings", async () => {

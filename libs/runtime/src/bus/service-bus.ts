@@ -18,8 +18,14 @@ export interface ServiceBusOptions {
   readonly log: Logger;
   /** See `LinkOptions`. */
   readonly noEcho?: boolean;
-  /** See `BusOptions`. */
-  readonly isOneServer?: boolean;
+}
+
+/** Opens any number of connections with one service's login. */
+export interface BusConnector {
+  /** @throws QuorateError QUORATE_NOT_FOUND if the password file does not exist. */
+  connect(options: Pick<BusOptions, "servers" | "isStandby">): Promise<Bus>;
+  /** Stops following key changes. Closes no connection. */
+  close(): void;
 }
 
 const ASKING: ServiceName = "policy-engine";
@@ -29,27 +35,43 @@ const ASKING: ServiceName = "policy-engine";
  * @throws QuorateError QUORATE_NOT_FOUND if the password file does not exist, or
  *   QUORATE_CONFIG_INVALID if a secure cluster has no valid key.
  */
-export async function connectServiceBus({
+export async function connectServiceBus(options: ServiceBusOptions): Promise<Bus> {
+  const connector = await openBusConnector(options);
+  const bus = await connector.connect({ servers: options.config.nats.servers });
+  const close = bus.close.bind(bus);
+  return Object.assign(bus, {
+    close: async () => {
+      connector.close();
+      await close();
+    },
+  });
+}
+
+/** @throws QuorateError QUORATE_CONFIG_INVALID if a secure cluster has no valid key. */
+export async function openBusConnector({
   service,
   config,
   log,
   noEcho = false,
-  isOneServer = false,
-}: ServiceBusOptions): Promise<Bus> {
-  const { servers } = config.nats;
-  const flags = { ...(noEcho && { noEcho }), ...(isOneServer && { isOneServer }) };
-  const common = { servers, name: `${service}.${config.node}`, log, ...flags };
+}: ServiceBusOptions): Promise<BusConnector> {
+  const common = { name: `${service}.${config.node}`, log, ...(noEcho && { noEcho }) };
   // A configured `nats.user` means that the administrator runs their own nats-server.
   if (config.secure && config.nats.user === "")
-    return connectSecurely(common, service, config.paths);
+    return openSecureConnector(common, service, config.paths);
   const { user, passwordFile, tls } = config.nats;
-  const password = passwordFile === null ? null : await readSecret(passwordFile);
-  return connectBus({
-    ...common,
-    ...(user === "" ? {} : { user }),
-    ...(password === null ? {} : { password }),
-    ...(tls === undefined ? {} : { tls }),
-  });
+  return {
+    async connect(options) {
+      const password = passwordFile === null ? null : await readSecret(passwordFile);
+      return connectBus({
+        ...common,
+        ...options,
+        ...(user === "" ? {} : { user }),
+        ...(password === null ? {} : { password }),
+        ...(tls === undefined ? {} : { tls }),
+      });
+    },
+    close() {},
+  };
 }
 
 export interface SecureServers {
@@ -70,16 +92,16 @@ export async function isSecureBus({ servers, paths, ring }: SecureServers): Prom
 }
 
 /** Connects with the service's login derived from the cluster key, and follows key changes. */
-async function connectSecurely(
-  options: BusOptions,
+async function openSecureConnector(
+  common: Omit<BusOptions, "servers">,
   service: ServiceName,
   paths: QuorateConfig["paths"],
-): Promise<Bus> {
+): Promise<BusConnector> {
   let logins: readonly BusLogin[] = [];
   const ring = await openKeyRing({
     paths,
     // Discard the info messages about key changes, which are logged elsewhere.
-    log: { info: () => undefined, warn: options.log.warn.bind(options.log) },
+    log: { info: () => undefined, warn: common.log.warn.bind(common.log) },
     // Keep the previous login as a fallback, since other nodes may switch to the new key later than
     // this one.
     onChange: (next) => (logins = [...loginsOf(next), ...logins.slice(0, 1)]),
@@ -89,16 +111,14 @@ async function connectSecurely(
   }
   logins = loginsOf(ring.ring);
   const tls = { caFile: tlsFilesOf(paths).caFile };
-  const secure = { ...options, logins: () => logins, inbox: service, tls };
-  const previous = await readPreviousBus(paths);
-  const bus = await (previous === null
-    ? connectBus(secure)
-    : connectDuringAdoption(previous, { options: secure, paths }));
-  const close = bus.close.bind(bus);
-  return Object.assign(bus, {
-    close: async () => {
-      ring.close();
-      await close();
+  return {
+    async connect(given) {
+      const options = { ...common, ...given, logins: () => logins, inbox: service, tls };
+      const previous = await readPreviousBus(paths);
+      return previous === null
+        ? connectBus(options)
+        : connectDuringAdoption(previous, { options, paths });
     },
-  });
+    close: () => ring.close(),
+  };
 }

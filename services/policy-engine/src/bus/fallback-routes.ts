@@ -6,187 +6,214 @@
  * another link, but cannot run Raft. So each of the two nodes also connects directly to the other
  * node's nats-server, and subscribes and sends its requests there.
  *
- * The servers' routes use only the nodes' main addresses. A fallback route also tries every other
- * network that the two nodes share, and so outlasts a cut of the main one.
+ * The servers' routes use only the nodes' main addresses, so nothing else would test the bus on a
+ * further link. There, a fallback route to every running peer stays connected, on standby. The one
+ * to the main address exists only while it is needed.
  */
 import type { NodeName } from "@quorate/core";
-import type { MembershipReport, PeerReport } from "@quorate/membership";
-import {
-  type Bus,
-  type Clock,
-  type Logger,
-  type QuorateConfig,
-  connectServiceBus,
-} from "@quorate/runtime";
+import { MISSING_INTERVALS, type MembershipReport, type PeerReport } from "@quorate/membership";
+import type { Bus, Clock, QuorateConfig } from "@quorate/runtime";
+import { FallbackRoute, type FallbackRouteOptions } from "./fallback-route.ts";
+import { type RouteTarget, routeTargets } from "./route-targets.ts";
 
 export interface FallbackRoutes {
   onReport(report: MembershipReport): void;
   /** Returns the connection to use for requests to the given node. */
   busTo(node: NodeName): Pick<Bus, "request">;
-  /** Publishes on the normal connection and on every fallback route, so copies may arrive. */
+  /** Publishes on the normal connection and on every active route, so copies may arrive. */
   broadcast(subject: string, payload: Uint8Array): void;
+  /** Returns the routes on further links that are not connected, as of their last pings. */
+  unconnected(): readonly RouteTarget[];
+  /** Tests those routes now, which takes up to 5 s, and returns the unconnected ones. */
+  test(): Promise<readonly RouteTarget[]>;
   /** Applies changed node and server addresses. */
   useNetwork(config: QuorateConfig): void;
   close(): Promise<void>;
 }
 
-export interface FallbackRoutesOptions {
+export interface FallbackRoutesOptions extends FallbackRouteOptions {
   readonly config: QuorateConfig;
-  readonly log: Logger;
-  readonly clock: Clock;
+  readonly clock: Pick<Clock, "nowMs">;
   /** The normal bus connection. */
-  readonly bus: Bus;
-  /** Subscribes to this node's subjects on the given connection. */
-  readonly listen: (bus: Bus) => void;
-  readonly connectBus?: typeof connectServiceBus;
-}
-
-interface FallbackRoute {
-  readonly bus: Promise<Bus | null>;
-  /** Null until the connection is established. */
-  ready: Bus | null;
-  neededAtMs: number;
-  /** The number of requests that await their answer on this route. */
-  pending: number;
-  isDraining: boolean;
+  readonly bus: Pick<Bus, "publish" | "request">;
 }
 
 const NATS_LINK = "nats";
-/**
- * A fallback route takes no more requests after the normal route has worked for this long. It is
- * closed once its requests are answered.
- */
+/** A fallback route stays active until the normal route has worked for this long. */
 const KEPT_MS = 10_000;
 /**
  * The bus counts as cut once it lags behind another link by this time and by this many heartbeats.
  * The time exceeds a usual stall of this node, and is well below a watchdog's lease.
  */
 const LAG_MAX = { ms: 3_000, beats: 6 };
+/** The routes on standby take turns, so that their cost does not grow with the cluster. */
+const STANDBY_PING_MS = 2_500;
+
+export function createFallbackRoutes(options: FallbackRoutesOptions): FallbackRoutes {
+  return new Routes(options);
+}
 
 /**
  * Returns the nodes whose heartbeats arrive on another link, but that are unreachable over the NATS
  * bus. `LAG_MAX` applies if the dead time is longer, because Raft and the leases cannot wait.
+ *
+ * Heartbeats that go missing only on the link of the servers' routes count at once, as that is no
+ * sign of a busy bus. Waiting for the dead time would often cost an election.
  */
 export function unroutedNodes(
   { peers, isIdle }: MembershipReport,
   beatIntervalMs: number,
+  isMainLink: (node: NodeName, link: string) => boolean = () => false,
 ): readonly NodeName[] {
   // In idle mode, `silentMs` keeps the value that it had when the mode began
   const lagMs = isIdle === true ? Infinity : Math.max(LAG_MAX.ms, LAG_MAX.beats * beatIntervalMs);
-  const isUnrouted = ({ links }: PeerReport): boolean => {
+  const missingMs = isIdle === true ? Infinity : MISSING_INTERVALS * beatIntervalMs;
+  const isUnrouted = ({ node, links }: PeerReport): boolean => {
     const nats = links.find(({ link }) => link === NATS_LINK);
     if (nats === undefined) return false;
     const freshestMs = Math.min(...links.map(({ silentMs }) => silentMs ?? Infinity));
-    return !nats.up || (nats.silentMs ?? 0) - freshestMs > lagMs;
+    if (!nats.up || (nats.silentMs ?? 0) - freshestMs > lagMs) return true;
+    const direct = links.filter(({ link, up }) => up && link !== NATS_LINK);
+    const directMs = Math.min(...direct.map(({ silentMs }) => silentMs ?? Infinity));
+    return direct.some(
+      ({ link, silentMs }) => (silentMs ?? 0) - directMs >= missingMs && isMainLink(node, link),
+    );
   };
   return peers.filter((peer) => peer.state === "alive" && isUnrouted(peer)).map(({ node }) => node);
 }
 
-export function createFallbackRoutes(options: FallbackRoutesOptions): FallbackRoutes {
-  const { log, clock, bus, listen, connectBus = connectServiceBus } = options;
-  let { config } = options;
-  const fallbackRoutes = new Map<NodeName, FallbackRoute>();
+class Routes implements FallbackRoutes {
+  readonly #options: FallbackRoutesOptions;
+  #config: QuorateConfig;
+  /** Each peer's targets in the current configuration, in order of preference. */
+  readonly #targets = new Map<NodeName, readonly RouteTarget[]>();
+  /** By URL. */
+  readonly #routes = new Map<string, FallbackRoute>();
+  /** Routes that are closed once their requests are answered. */
+  readonly #retired = new Set<FallbackRoute>();
+  readonly #neededAtMs = new Map<NodeName, number>();
+  #peers: readonly PeerReport[] = [];
+  #unrouted: readonly NodeName[] = [];
+  #pingedAtMs = -Infinity;
+  /** Starts at random, so that the nodes do not all test the same peer at once. */
+  #turn = Math.floor(Math.random() * 1_000);
+  #isClosed = false;
 
-  function open(node: NodeName, servers: readonly string[]): FallbackRoute {
-    log.warn(
-      { node, server: servers[0] },
-      "node is alive but unreachable over the bus; connecting to its nats-server directly",
-    );
-    const route: FallbackRoute = {
-      bus: connect(servers),
-      ready: null,
-      neededAtMs: clock.nowMs(),
-      pending: 0,
-      isDraining: false,
-    };
-    void route.bus.then((made) => {
-      route.ready = made;
-      if (made !== null) listen(made);
-    });
-    return route;
+  constructor(options: FallbackRoutesOptions) {
+    this.#options = options;
+    this.#config = options.config;
   }
 
-  async function connect(servers: readonly string[]): Promise<Bus | null> {
-    try {
-      const nats = { ...config.nats, servers };
-      return await connectBus({
-        service: "policy-engine",
-        config: { ...config, nats },
-        log,
-        isOneServer: true,
-      });
-    } catch (error) {
-      // For example, the password file is missing
-      log.warn({ server: servers[0], error }, "cannot open a fallback route");
-      return null;
+  onReport(report: MembershipReport): void {
+    const { clock, log } = this.#options;
+    const nowMs = clock.nowMs();
+    this.#peers = report.peers;
+    this.#unrouted = unroutedNodes(report, this.#config.membership.beatIntervalMs, (node, link) =>
+      this.#targetsOf(node).every((target) => target.link !== link),
+    );
+    for (const node of this.#unrouted) {
+      if (!this.#neededAtMs.has(node) && this.#targetsOf(node).length > 0)
+        log.warn({ node }, "node is alive but unreachable over the bus; using its nats-server");
+      this.#neededAtMs.set(node, nowMs);
+    }
+    for (const [node, atMs] of this.#neededAtMs)
+      if (nowMs - atMs >= KEPT_MS) this.#neededAtMs.delete(node);
+    this.#reconcile();
+    this.#ping(nowMs);
+  }
+
+  busTo(node: NodeName): Pick<Bus, "request"> {
+    if (!this.#neededAtMs.has(node)) return this.#options.bus;
+    const usable = this.#targetsOf(node)
+      .flatMap(({ url }) => this.#routes.get(url) ?? [])
+      .filter(({ isUsable }) => isUsable);
+    // Heartbeats reveal a dead link sooner than a ping does
+    const links = this.#peers.find((peer) => peer.node === node)?.links ?? [];
+    const heard = usable.find(({ target }) =>
+      links.every(({ link, up }) => up || link !== target.link),
+    );
+    return heard ?? (this.#unrouted.includes(node) ? usable[0] : null) ?? this.#options.bus;
+  }
+
+  broadcast(subject: string, payload: Uint8Array): void {
+    this.#options.bus.publish(subject, payload);
+    for (const route of this.#routes.values()) if (route.isActive) route.publish(subject, payload);
+  }
+
+  unconnected(): readonly RouteTarget[] {
+    return this.#standing.filter(({ isConnected }) => !isConnected).map(({ target }) => target);
+  }
+
+  async test(): Promise<readonly RouteTarget[]> {
+    await Promise.all(this.#standing.map((route) => route.test()));
+    return this.unconnected();
+  }
+
+  useNetwork(config: QuorateConfig): void {
+    this.#config = config;
+    this.#targets.clear();
+    this.#reconcile();
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    const all = [...this.#routes.values(), ...this.#retired];
+    this.#routes.clear();
+    this.#retired.clear();
+    await Promise.all(all.map((route) => route.close()));
+  }
+
+  get #standing(): readonly FallbackRoute[] {
+    return [...this.#routes.values()].filter(({ target }) => target.link !== null);
+  }
+
+  #targetsOf(node: NodeName): readonly RouteTarget[] {
+    return this.#targets.getOrInsertComputed(node, () => routeTargets(this.#config, node));
+  }
+
+  /** Opens, activates and retires routes. */
+  #reconcile(): void {
+    if (this.#isClosed) return;
+    const unwanted = new Set(this.#routes.values());
+    for (const { node, state } of this.#peers) {
+      const isNeeded = this.#neededAtMs.has(node);
+      if (!isNeeded && state !== "alive" && state !== "leaving") continue;
+      for (const target of this.#targetsOf(node)) {
+        if (!isNeeded && target.link === null) continue;
+        const route = this.#routeTo(target, isNeeded);
+        route.setActive(isNeeded);
+        unwanted.delete(route);
+      }
+    }
+    for (const route of unwanted) {
+      const { url } = route.target;
+      if (this.#routes.get(url) === route) this.#routes.delete(url);
+      route.setActive(false);
+      this.#retired.add(route);
+    }
+    for (const route of this.#retired) {
+      if (route.hasPendingRequests) continue;
+      this.#retired.delete(route);
+      void route.close();
     }
   }
 
-  return {
-    onReport(report) {
-      const nowMs = clock.nowMs();
-      for (const node of unroutedNodes(report, config.membership.beatIntervalMs)) {
-        const servers = serverUrlsOf(config, node);
-        const known = fallbackRoutes.get(node);
-        if (known !== undefined) known.neededAtMs = nowMs;
-        else if (servers.length > 0) fallbackRoutes.set(node, open(node, servers));
-      }
-      for (const [node, route] of fallbackRoutes) {
-        route.isDraining = nowMs - route.neededAtMs >= KEPT_MS;
-        if (!route.isDraining || route.pending > 0) continue;
-        fallbackRoutes.delete(node);
-        void closeRoute(route);
-      }
-    },
-    busTo(node) {
-      const route = fallbackRoutes.get(node);
-      const way = route?.ready;
-      if (route === undefined || route.isDraining || way?.connected() !== true) return bus;
-      return {
-        request(subject, payload, timeoutMs) {
-          route.pending += 1;
-          return way.request(subject, payload, timeoutMs).finally(() => (route.pending -= 1));
-        },
-      };
-    },
-    broadcast(subject, payload) {
-      bus.publish(subject, payload);
-      for (const { ready } of fallbackRoutes.values()) ready?.publish(subject, payload);
-    },
-    useNetwork(changed) {
-      config = changed;
-      for (const [node, route] of fallbackRoutes) {
-        const servers = serverUrlsOf(config, node);
-        if (servers.length > 0) void route.bus.then((made) => made?.useServers(servers));
-      }
-    },
-    async close() {
-      await Promise.all([...fallbackRoutes.values()].map(closeRoute));
-      fallbackRoutes.clear();
-    },
-  };
-}
+  /** Replaces a route whose address now belongs to another node or link. */
+  #routeTo(target: RouteTarget, isActive: boolean): FallbackRoute {
+    const known = this.#routes.get(target.url);
+    if (known?.target.node === target.node && known.target.link === target.link) return known;
+    const route = new FallbackRoute(target, isActive, this.#options);
+    this.#routes.set(target.url, route);
+    return route;
+  }
 
-async function closeRoute({ bus }: FallbackRoute): Promise<void> {
-  await (await bus)?.close();
-}
-
-/**
- * Returns the configured URL of the peer's nats-server, followed by its URLs on the other links of
- * this node. Empty if no configured URL has the peer's address or name.
- */
-export function serverUrlsOf(config: QuorateConfig, peer: NodeName): readonly string[] {
-  const place = config.nodes.find(({ name }) => name === peer);
-  if (place === undefined) return [];
-  const hosts = [place.address, place.name, `[${place.address}]`];
-  const main = config.nats.servers.find((server) => hosts.includes(new URL(server).hostname));
-  if (main === undefined) return [];
-  const { protocol, port } = new URL(main);
-  const others = config.membership.links
-    .filter(({ addresses }) => addresses[config.node] !== undefined)
-    .flatMap(({ addresses }) => addresses[peer] ?? [])
-    .filter((address) => address !== place.address)
-    .map((address) => `${protocol}//${address.includes(":") ? `[${address}]` : address}:${port}`);
-  // No URL can hold the zone of a link-local address
-  return [main, ...new Set(others.filter((url) => URL.canParse(url)))];
+  /** Pings on the arrival of a report, which has woken this thread anyway. */
+  #ping(nowMs: number): void {
+    for (const route of this.#routes.values()) if (route.isActive) void route.ping();
+    if (nowMs - this.#pingedAtMs < STANDBY_PING_MS) return;
+    this.#pingedAtMs = nowMs;
+    const waiting = this.#standing.filter(({ isActive, isConnected }) => !isActive && isConnected);
+    this.#turn += 1;
+    void waiting[this.#turn % waiting.length]?.ping();
+  }
 }

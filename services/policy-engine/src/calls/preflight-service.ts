@@ -16,7 +16,7 @@ import { type PlanParts, planDiskAcceptanceCall } from "./accept-disk-calls.ts";
 
 export function createPreflightService(
   parts: PlanParts & {
-    readonly preflight: Pick<Preflight, "check" | "findDevices">;
+    readonly preflight: Pick<Preflight, "check" | "checkLink" | "findDevices">;
     readonly checkReadiness: CheckReadiness;
     readonly log: Logger;
   },
@@ -25,7 +25,12 @@ export function createPreflightService(
   readonly implementation: PreflightServiceServer;
 } {
   const { preflight, checkReadiness, log } = parts;
-  async function check(): Promise<ReturnType<typeof preflightReportToProto>> {
+  async function check({
+    link,
+  }: {
+    readonly link?: string | null | undefined;
+  }): Promise<ReturnType<typeof preflightReportToProto>> {
+    if (typeof link === "string") return preflightReportToProto(await preflight.checkLink(link));
     const report = await preflight.check();
     // The nodes have just checked themselves
     const rows = withObstacles(report.rows, await checkReadiness({ thorough: false }));

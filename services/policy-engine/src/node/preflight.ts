@@ -4,7 +4,7 @@
  */
 import { clusterOption } from "@quorate/cib";
 import { type DeviceCheckResult, type Engine, activeResources } from "@quorate/policy-engine";
-import { type BusSubjects, type NodeName, isSameNode, reasonOf } from "@quorate/core";
+import { type BusSubjects, type NodeName, QuorateError, isSameNode, reasonOf } from "@quorate/core";
 import {
   CHECK_MS_MAX,
   GATHER_MS,
@@ -25,14 +25,15 @@ import {
   type NodeNeed,
   type NodeQuestion,
   type NodeReport,
-  type Fact,
   type PreflightNeeds,
+  evaluateLink,
   evaluatePreflight,
   listenersOf,
   preflightNeeds,
   prerequisitesIn,
   readFacts,
   readInventory,
+  readPeerFacts,
   twoNodeGaps,
 } from "@quorate/health";
 import {
@@ -57,6 +58,7 @@ import {
 } from "@quorate/wire";
 import type { FallbackRoutes } from "../bus/fallback-routes.ts";
 import type { NodeCheckAnswer } from "../analysis/analysis-jobs.ts";
+import { LINK_TEST_MS, testLinks, testNewLink } from "./link-test.ts";
 import type { LiveConfig } from "./live-config.ts";
 import type { NodeChecks } from "./node-checks.ts";
 
@@ -68,6 +70,11 @@ export interface Preflight {
    * queries no fence device.
    */
   check(newcomer?: Newcomer): Promise<PreflightReport>;
+  /**
+   * Returns the faults of a link that was just added.
+   * @throws QuorateError QUORATE_NOT_FOUND if there is no such link.
+   */
+  checkLink(name: string): Promise<PreflightReport>;
   /** Fetches the result of any node's check of itself. Never rejects. */
   nodeCheck(node: NodeName, options: { readonly isFresh: boolean }): Promise<NodeCheckAnswer>;
   /** Asks the nodes that are online and run resources. Never rejects. */
@@ -91,7 +98,7 @@ export interface PreflightParts {
   readonly config: Pick<QuorateConfig, "cluster" | "node" | "paths">;
   readonly live: Pick<LiveConfig, "present">;
   readonly engine: Pick<Engine, "electorate" | "replica" | "report">;
-  readonly fallbackRoutes: Pick<FallbackRoutes, "busTo">;
+  readonly fallbackRoutes: Pick<FallbackRoutes, "busTo" | "test">;
   readonly subjects: Pick<BusSubjects, "preflight">;
   readonly nodeChecks: Pick<NodeChecks, "facts">;
   /** Returns the version of the local nats-server, or null if it has never answered. */
@@ -162,22 +169,22 @@ export function createPreflight(parts: PreflightParts): Preflight {
       const { run } = starter;
       const network = findNetwork(paths).network ?? null;
       const listeners = network === null ? [] : listenersOf(network, node);
-      const [facts, { atMs, starts, fenceSecrets }] = await Promise.all([
-        gatherFacts({ node, version, needs: needs(), paths, run, peers: peers(), listeners }),
+      const [facts, { atMs, starts, fenceSecrets }, peers] = await Promise.all([
+        gatherFacts({ node, version, needs: needs(), paths, run, peers: null, listeners }),
         parts.nodeChecks.facts({ isFresh: true }),
+        testLinks(parts),
       ]);
-      return { ...facts, atMs, starts, fenceSecrets, natsVersion: parts.natsVersion() };
+      return { ...facts, peers, atMs, starts, fenceSecrets, natsVersion: parts.natsVersion() };
     } finally {
       starter.close();
     }
   }
 
-  function peers(): readonly Fact<"peers">[] {
-    const known = engine.report?.peers ?? [];
-    return known.map(({ node, links }) => ({
-      node,
-      links: links.map(({ link, up }) => ({ link, isHeard: up })),
-    }));
+  async function linksOn(node: NodeName, link: string): Promise<NodeFacts["peers"]> {
+    if (node === config.node) return testNewLink(parts, link);
+    const question = { ...ALL, facts: false, link };
+    const { peers } = await ask(node, question, LINK_TEST_MS + CLOCK_TIMEOUT_MS);
+    return readPeerFacts(peers ?? "");
   }
 
   async function reportOf(node: NodeName): Promise<NodeReport> {
@@ -311,6 +318,21 @@ export function createPreflight(parts: PreflightParts): Preflight {
       });
       return { cluster: config.cluster, nodes, rows };
     },
+    async checkLink(name) {
+      // The nodes wait for the link together, and this one knows it once its own wait is over
+      const tested = await Promise.all(
+        members().map(async (node) => ({
+          node,
+          peers: await linksOn(node, name).catch(() => null),
+        })),
+      );
+      const link = live.present.membership.links.find((one) => one.name === name);
+      if (link === undefined)
+        throw new QuorateError("QUORATE_NOT_FOUND", `${config.node} has no link called ${name}`);
+      const onLink = tested.filter(({ node }) => link.addresses[node] !== undefined);
+      const nodes = onLink.map(({ node }) => node);
+      return { cluster: config.cluster, nodes, rows: evaluateLink(link, onLink) };
+    },
     async findDevices(question) {
       const longest = Math.max(question.devices.length, question.resources.length);
       if (longest === 0 || longest > DEVICES_MAX) return [];
@@ -345,8 +367,12 @@ export function createPreflight(parts: PreflightParts): Preflight {
         question.inventory.length === 0
           ? undefined
           : JSON.stringify(await ownInventory(question.inventory));
+      const peers =
+        typeof question.link === "string"
+          ? JSON.stringify(await testNewLink(parts, question.link))
+          : undefined;
       const wallMs = clock.wallMs();
-      return encodePreflightAnswer({ wallMs, facts, isNodeCheck, devices, inventory });
+      return encodePreflightAnswer({ wallMs, facts, isNodeCheck, devices, inventory, peers });
     },
   };
 }

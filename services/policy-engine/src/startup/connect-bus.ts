@@ -3,9 +3,10 @@ import { eventStreamName } from "@quorate/core";
 import type { BusState, JetStreamFacts } from "@quorate/health";
 import {
   type Bus,
+  type BusConnector,
   askJetStreamServers,
   configFileOf,
-  connectServiceBus,
+  openBusConnector,
   openKeyRing,
   probeBusServer,
   probeJetStream,
@@ -20,6 +21,7 @@ import type { Readiness } from "@quorate/runtime";
 
 export interface BusConnection {
   readonly bus: Bus;
+  readonly connector: BusConnector;
   readonly ring: Awaited<ReturnType<typeof openKeyRing>>;
   /** Null unless the cluster is configured with `secure: true`. */
   readonly busConfig: BusConfigSync | null;
@@ -56,7 +58,9 @@ export async function connectBus(
     await configSync.poll();
     busConfig = configSync;
   }
-  const bus = await connectServiceBus({ service: "policy-engine", config, log });
+  const connector = await openBusConnector({ service: "policy-engine", config, log });
+  shutdown.on("bus logins", () => connector.close());
+  const bus = await connector.connect({ servers: config.nats.servers });
   shutdown.on("bus connection", () => bus.close());
   let usesOwn = true;
   let ownVersion: string | null = null;
@@ -86,5 +90,5 @@ export async function connectBus(
     admit();
     return { jetStreamFault: fault(), replicaDifference: difference() };
   };
-  return { bus, ring, busConfig, busState, jetStream, askServers };
+  return { bus, connector, ring, busConfig, busState, jetStream, askServers };
 }

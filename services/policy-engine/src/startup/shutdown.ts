@@ -34,6 +34,7 @@ const CLOSE_STEPS = [
   "scheduler",
   "decision store",
   "bus connection",
+  "bus logins",
   "bus configuration",
   "key ring",
   "member list file",

@@ -49,7 +49,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
   const storage = await openStorage(options);
   const connection = await connectBus(options, readiness);
   const { engine } = storage;
-  const { bus, ring, busConfig } = connection;
+  const { bus, connector, ring, busConfig } = connection;
   const subjects = busSubjects(config.cluster);
 
   const post = (input: EngineInput): void => loop.post(input);
@@ -64,7 +64,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
   });
   shutdown.on("scheduler", () => scheduler.close());
   const copies = new CopyFilter();
-  const hear = (way: Bus): void =>
+  const hear = (way: Bus): (() => void) =>
     listen({
       config,
       bus: way,
@@ -75,7 +75,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
       answerQuery: (payload) => queries.answer(payload),
       log,
     });
-  const fallbackRoutes = createFallbackRoutes({ config, log, clock, bus, listen: hear });
+  const fallbackRoutes = createFallbackRoutes({ config, log, clock, bus, connector, listen: hear });
   shutdown.on("fallback routes", () => fallbackRoutes.close());
   const unsubscribe = live.follow((present) => {
     bus.useServers(present.nats.servers);
@@ -155,6 +155,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     ...connection,
     loop,
     askGateway: ask,
+    fallbackRoutes,
     queries,
     analyst,
     checkReadiness,

@@ -29,6 +29,8 @@ import { createDiskWatch } from "../store/disk-watch.ts";
 import { probeWrite } from "../store/probe-write.ts";
 import { crashReportPorts } from "../netconsole/crash-report-ports.ts";
 import { createNetworkWatch } from "../networks/network-watch.ts";
+import type { FallbackRoutes } from "../bus/fallback-routes.ts";
+import { isOnLink } from "../node/link-test.ts";
 import { configNotes } from "../node/config-notices-for-status.ts";
 import { createPauseNotes } from "../node/pause-tolerance-advice.ts";
 import { watchPacemaker } from "../node/pacemaker-watch.ts";
@@ -46,6 +48,7 @@ export interface TaskParts
   extends RollingParts, Pick<BusConnection, "busConfig" | "busState" | "jetStream"> {
   readonly loop: PolicyLoop;
   readonly patrol: PatrolPorts;
+  readonly fallbackRoutes: Pick<FallbackRoutes, "unconnected">;
   readonly checkReadiness: CheckReadiness;
   readonly checkCopies: () => Promise<readonly Copy[]>;
   readonly askGateway: FenceTestParts["askGateway"];
@@ -108,6 +111,10 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
         askGateway: (gateway, request, onReply) => void ask(gateway, request).then(onReply),
       },
       patrol: parts.patrol,
+      links: {
+        isOnLink: (peer, link) => isOnLink(live.present, peer, link),
+        unconnected: () => parts.fallbackRoutes.unconnected(),
+      },
       networkFile: networkFile(options),
       networks,
       hostKeys: hostKeyFiles(options),

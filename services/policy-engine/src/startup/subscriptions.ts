@@ -9,7 +9,12 @@ import type { NodeQueries } from "../bus/node-queries.ts";
 import { readPeerPacket } from "../bus/peer-packet.ts";
 import type { Preflight } from "../node/preflight.ts";
 
-/** Subscribes to this node's subjects. A payload that cannot be decoded is logged and dropped. */
+type Subscription = ReturnType<Bus["subscribe"]>;
+
+/**
+ * Subscribes to this node's subjects, and returns a function that unsubscribes. A payload that
+ * cannot be decoded is logged and dropped.
+ */
 export function listen({
   config,
   bus,
@@ -29,25 +34,30 @@ export function listen({
   answerPreflight: Preflight["answer"];
   answerQuery: NodeQueries["answer"];
   log: Logger;
-}): void {
+}): () => void {
   const subjects = busSubjects(config.cluster);
-  bus.subscribe(subjects.raft(config.node), (payload) => {
+  const raft = bus.subscribe(subjects.raft(config.node), (payload) => {
     if (!copies.isCopy(bus, payload)) post({ kind: "packet", packet: readPeerPacket(payload) });
   });
-  bus.subscribe(subjects.policy(config.node), (payload) => {
+  const reports = bus.subscribe(subjects.policy(config.node), (payload) => {
     if (!copies.isCopy(bus, payload))
       post({ kind: "executorReport", report: decodeExecutorReport(payload) });
   });
-  const serve = (subject: string, answer: NodeQueries["answer"], what: string): void =>
-    void bus.subscribe(subject, (payload, { reply }) => {
+  const serve = (subject: string, answer: NodeQueries["answer"], what: string): Subscription =>
+    bus.subscribe(subject, (payload, { reply }) => {
       const refuse = (error: unknown): void =>
         log.warn({ why: reasonOf(error) }, `cannot answer ${what}`);
       answer(payload)
         .then((bytes) => reply?.(bytes))
         .catch(refuse);
     });
-  serve(subjects.keys(config.node), answerKeys, "a key request");
-  serve(subjects.preflight(config.node), answerPreflight, "a preflight request");
-  serve(subjects.query(config.node), answerQuery, "a query");
+  const subscriptions = [
+    raft,
+    reports,
+    serve(subjects.keys(config.node), answerKeys, "a key request"),
+    serve(subjects.preflight(config.node), answerPreflight, "a preflight request"),
+    serve(subjects.query(config.node), answerQuery, "a query"),
+  ];
   log.debug({ node: config.node }, "listening");
+  return () => subscriptions.forEach((one) => one.unsubscribe());
 }

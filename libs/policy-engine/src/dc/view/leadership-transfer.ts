@@ -10,6 +10,7 @@
  * - An administrator fences the DC of two nodes.
  * - A stopped cluster starts, and the DC was asked to stay out.
  * - The DC is another machine than the one that may still run its node's resources.
+ * - The DC has no work, and another member is better connected: see link-preference.ts.
  */
 import { clusterValue, parseBoolean } from "@quorate/cib";
 import type { BootId, NodeName, SessionId, Time } from "@quorate/core";
@@ -27,6 +28,7 @@ import type { ViewRules } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
 import { isApart } from "../../liveness/peer-symptoms.ts";
 import { isAskedToLeave, isKeptOut } from "../../node-state/leave-request.ts";
+import { byWorkingLinks } from "../../node-state/link-faults.ts";
 import { isOtherMachine } from "../../node-state/new-boot.ts";
 import { servesOnlyOtherSide } from "./serving-side.ts";
 import { bridgesTo, mayBeReached, reachedNote, unreachedNote } from "./unreachable-executors.ts";
@@ -100,6 +102,18 @@ export class LeadershipTransfer {
     this.#ask(joining, time);
   }
 
+  /** Hands over to the first of these members that can lead. Returns true if it has asked one. */
+  handOverTo(nodes: readonly NodeName[], { peers }: MembershipReport, time: Time): boolean {
+    const able = nodes
+      .flatMap((name) => peers.filter(({ node }) => node === name))
+      .filter((peer) => this.#mayLead(peer) && !this.#isWitness(peer) && this.#stays(peer.node))
+      .filter(({ node }) => this.#options.replica.roster?.members[node]?.votes !== false);
+    if (!this.#ask(able, time)) return false;
+    const message = "another node has more working links; transferring leadership";
+    this.#options.emit({ kind: "log", level: "warn", message, fields: {} });
+    return true;
+  }
+
   /**
    * Detects that this DC, rather than the executors, is at fault: at least two executors, and a
    * majority of the other members, report progress but do not answer. Their time starts again.
@@ -125,7 +139,8 @@ export class LeadershipTransfer {
   }
 
   #transferToAnyPeer(input: LeadershipTransferInput, time: Time): boolean {
-    const able = input.report.peers.filter((peer) => this.#mayLead(peer) && !this.#isWitness(peer));
+    const peers = byWorkingLinks(input.report.peers);
+    const able = peers.filter((peer) => this.#mayLead(peer) && !this.#isWitness(peer));
     const staying = able.filter(({ node }) => this.#stays(node));
     // A DC that must be fenced at first skips successors that must be fenced too, so that two such
     // nodes do not pass leadership back and forth

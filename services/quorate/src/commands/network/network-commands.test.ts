@@ -21,10 +21,11 @@ let up: readonly string[] = [];
 let isOvertaken = false;
 let out = "";
 let errors = "";
+let rows: readonly object[] = [];
 
 beforeEach(() => {
   document = { version: 3, text: networkText(NETWORK) };
-  [up, isOvertaken, out, errors] = [["lan", "nats"], false, "", ""];
+  [up, isOvertaken, out, errors, rows] = [["lan", "nats"], false, "", "", []];
 });
 
 const status = (): Partial<ClusterStatus> => {
@@ -49,6 +50,7 @@ const client: Partial<QuorateClient> = {
     document = { version: expected + 1, text };
     return expected + 1;
   },
+  preflight: async () => ({ rows }) as never,
   close: () => {},
 };
 
@@ -82,7 +84,9 @@ Ports: 1 (nats-server), 6222 (between nats-servers), 7421 (control)
 
 test("adds a link, changes an address on it, and removes the first link", async () => {
   expect(await run("add-link san n1=10.78.0.1 n2=10.78.0.2")).toBe(0);
-  expect(out).toBe("new link san, port 7694: n1=10.78.0.1 n2=10.78.0.2\n");
+  expect(out).toBe(`new link san, port 7694: n1=10.78.0.1 n2=10.78.0.2
+Heartbeats and the bus pass on san
+`);
   isOvertaken = true;
   expect(await run("set n2 10.78.0.9 --link san")).toBe(0);
   expect(out).toContain("san: n2: 10.78.0.2 becomes 10.78.0.9\n");
@@ -93,6 +97,18 @@ test("adds a link, changes an address on it, and removes the first link", async 
   expect(text()).not.toContain('"lan"');
   expect(await run("add-link group n1=10.77.0.1 n2=10.77.0.2 --multicast 239.1.2.3")).toBe(0);
   expect(out).toContain("new link group, port 7695, group 239.1.2.3");
+});
+
+test("add-link keeps a link that fails its test, and says how to fix it", async () => {
+  const fault = { check: "links", level: "error", text: "cannot connect", remedy: "open the port" };
+  rows = ["n1", "n2"].map((node) => ({ ...fault, node }));
+  expect(await run("add-link san n1=10.78.0.1 n2=10.78.0.2")).toBe(0);
+  expect(text()).toContain("10.78.0.2");
+  expect(out).toContain(`WARNING: san was added, but may not protect the nodes yet:
+  n1: cannot connect
+  n2: cannot connect
+To fix it: open the port
+`);
 });
 
 test("--dry-run says what would change, and changes nothing", async () => {

@@ -25,6 +25,7 @@ import { cutOffNodes } from "./cut-off-nodes.ts";
 import { acceptsConnections } from "./probe-port.ts";
 import { networkChanges, renderNetwork } from "../../output/render-network.ts";
 import { NETWORK_DOCUMENT, type StoredNetwork, fetchNetwork } from "./stored-network.ts";
+import { testNewLink } from "./test-new-link.ts";
 
 interface ChangeOptions {
   readonly dryRun?: boolean;
@@ -52,12 +53,7 @@ export function addNetworkCommands(program: Command, cli: Cli): void {
     .description("add a heartbeat network, so that one broken cable does not get a node fenced")
     .option("--port <port>", `UDP port (default: ${LINK_PORT}, with --multicast the next free one)`)
     .option("--multicast <group>", "send heartbeats to this IPv4 group instead of by unicast");
-  addNetworkChange(
-    cli,
-    add,
-    (on, name: string, places: readonly string[], options: ChangeOptions & LinkOptions) =>
-      change(on, options, (present) => withLink(present, linkOf(present, name, places, options))),
-  );
+  addNetworkChange(cli, add, addLink);
   const remove = network.command("remove-link <name>").description("remove a heartbeat network");
   addNetworkChange(cli, remove, (on, name: string, options: ChangeOptions) =>
     change(on, options, (present) => withoutLink(present, name)),
@@ -87,6 +83,19 @@ async function show(cli: Cli, { outputAs }: OutputOption): Promise<number> {
   if (outputAs === "json") cli.printJson({ version, ...network });
   else cli.printText(renderNetwork(network));
   return EXIT.ok;
+}
+
+async function addLink(
+  cli: Cli,
+  name: string,
+  places: readonly string[],
+  options: ChangeOptions & LinkOptions,
+): Promise<number> {
+  const exit = await change(cli, options, (before) =>
+    withLink(before, linkOf(before, name, places, options)),
+  );
+  if (options.dryRun !== true) await testNewLink(cli, name);
+  return exit;
 }
 
 async function setAddress(
