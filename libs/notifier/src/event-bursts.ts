@@ -64,9 +64,9 @@ export function listOf(
   if (last === first) return first;
   const rank = ({ severity }: ClusterEvent): number => EVENT_SEVERITIES.indexOf(severity);
   const worstFirst = events.toSorted((a, b) => rank(b) - rank(a));
-  const kinds = [...Map.groupBy(worstFirst, ({ type }) => type)].map(([type, same]) => {
+  const kinds = [...Map.groupBy(worstFirst, kindOf)].map(([kind, same]) => {
     const names = [...new Set(same.flatMap(({ resource }) => resource ?? []))].join(", ");
-    return `${same.length} x ${type}${names === "" ? "" : ` (${names})`}`;
+    return `${same.length} x ${kind}${names === "" ? "" : ` (${names})`}`;
   });
   return {
     index: first.index,
@@ -90,6 +90,10 @@ export function listOf(
       last: eventPosition(last),
     },
   };
+}
+
+function kindOf({ type, data }: ClusterEvent): string {
+  return type === "notifier.summary" ? (data["why"] ?? type) : type;
 }
 
 /** FNV-1a, over the positions of the events. */

@@ -8,8 +8,12 @@ import type { ClusterEvent } from "@quorate/core";
 const OF_NODE = /^(?:node|fencing)\./;
 /** These events are about the cluster, whichever node they name. */
 const OF_CLUSTER = /^(?:transition|notifier|cluster\.rolling)(?=[.-])/;
+/** The `period` in the summary of a repeated failure, such as `fencing.failed of node n2`. */
+const OF_FAILURE = /^\S+ of ([^,]+)/;
 
-export function subjectOf({ type, node, resource }: ClusterEvent): string {
+export function subjectOf({ type, node, resource, data }: ClusterEvent): string {
+  const failed = type === "notifier.summary" && OF_FAILURE.exec(data["period"] ?? "")?.[1];
+  if (typeof failed === "string") return failed;
   const [topic] = OF_CLUSTER.exec(type) ?? [];
   if (topic !== undefined) return topic;
   if (resource !== null && !OF_NODE.test(type)) return `resource ${resource}`;

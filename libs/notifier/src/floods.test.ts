@@ -353,6 +353,69 @@ test("the end of a failure waits for the end of a silence", () => {
   expect(site.received[1]?.data["events"]).toContain("Resolved after 2 x resource.failed");
 });
 
+test.each([
+  { name: "an error after a warning", first: "warning", task: "start" },
+  { name: "a failed stop after a failed monitor", first: "error", task: "stop" },
+] as const)("$name is no repeat", ({ first, task }) => {
+  const site = new Site(WARNINGS);
+  for (let round = 0; round < 3; round += 1) {
+    const mild = { resource: "lun", message: "mild", data: { task: "monitor" } };
+    site.raise("resource.failed", { ...mild, severity: first });
+    site.raise("resource.failed", { ...mild, severity: "error", message: "grave", data: { task } });
+    site.run(1_000);
+  }
+  expect(site.messages).toEqual(["mild", "grave"]);
+});
+
+test.each([
+  { why: "failure ended", isEnded: true },
+  { why: "failure repeated", isEnded: false },
+])("800 summaries with '$why' are listed", ({ why, isEnded }) => {
+  const site = new Site(WARNINGS);
+  for (const resource of [...TARGETS, ...TARGETS])
+    site.raise("resource.failed", { severity: "error", resource });
+  for (const resource of isEnded ? TARGETS : []) site.raise("resource.started", { resource });
+  site.run(30_000);
+  site.received.length = 0;
+  site.run(700_000);
+  expect(site.received.length).toBeLessThan(12);
+  expect(namedIn(site)).toEqual(new Set(TARGETS));
+  expect(site.messages.at(-1)).toContain(` x ${why} (target`);
+});
+
+test("a new failure does not overtake the end of the previous one", () => {
+  const route = { ...PERSON, match: ["*.failed", "*.alarm"] };
+  const site = backlog(route, (away) => {
+    flood(away, 100);
+    failLun(away, 2);
+    away.raise("resource.started", { resource: "lun" });
+    away.run(70_000);
+    failLun(away, 1);
+  });
+  site.run(60_000);
+  expect(site.messages.filter((message) => message.includes("lun"))).toEqual([
+    "resource.failed lun",
+    `Resolved after 2 x resource.failed ${SINCE}: resource.started lun`,
+    "resource.failed lun",
+  ]);
+});
+
+test("a failure that returns in a silence is not told as resolved", () => {
+  const site = new Site(WARNINGS);
+  failLun(site, 2);
+  site.raise("resource.started", { resource: "lun" });
+  const time = { fromMs: EPOCH_MS + 2_000, untilMs: EPOCH_MS + 30_000 };
+  const silence = { id: "s", recipients: ["ops"], reason: "", by: "root", ...time };
+  site.step({ kind: "silences", silences: [silence] });
+  failLun(site, 1);
+  site.run(700_000);
+  expect(site.received.map(({ data }) => data["why"])).toEqual([
+    undefined,
+    "silence",
+    "failure repeated",
+  ]);
+});
+
 test("no repeat is held back while an older notifier may take over", () => {
   const site = new Site(WARNINGS);
   site.step({ kind: "versions", isMixed: true });

@@ -8,7 +8,7 @@
  *
  * Invariant: every repeat that is held back is counted in a later message.
  */
-import { type ClusterEvent, type WallMs, eventPosition } from "@quorate/core";
+import { type ClusterEvent, EVENT_SEVERITIES, type WallMs, eventPosition } from "@quorate/core";
 import type { Alarm } from "./delivery-problem-events.ts";
 import { subjectOf } from "./event-subject.ts";
 import { ASK_AGAIN_MS, GRACE_MS, READING_MS } from "./held-events.ts";
@@ -75,13 +75,13 @@ export class RepeatedFailures {
    * held back. `mayHold` is false while a notifier that sends no such summaries may take over.
    */
   filter(event: ClusterEvent, nowMs: WallMs, mayHold: boolean): ClusterEvent | null {
-    if (isFailureSummary(event)) return this.#onSummary(event);
+    if (isFailureSummary(event)) return this.#onSummary(withResource(event));
     if (event.type === "fencing.started") return mayHold && this.#isRetry(event) ? null : event;
     if (!ENDS.has(event.type))
       return this.#endedBy(event).reduce((told, one) => this.#close(one, told), event);
     const key = keyOf(event.type, event);
     const failure = this.#open.get(key);
-    if (failure !== undefined && mayHold && isRepeat(failure, event)) {
+    if (failure !== undefined && mayHold && isRepeat(failure, event) && !isWorse(failure, event)) {
       if (failure.repeats === failure.reported) failure.unreportedAtMs = event.atMs;
       failure.repeats += 1;
       failure.last = event;
@@ -95,8 +95,10 @@ export class RepeatedFailures {
     return told;
   }
 
-  /** Processes an event that the recipient does not get. It may end a failure all the same. */
+  /** Processes an event that the recipient does not get. It may end or renew a failure all the same. */
   observe(event: ClusterEvent, nowMs: WallMs): void {
+    const renewed = ENDS.has(event.type) ? this.#open.get(keyOf(event.type, event)) : undefined;
+    if (renewed !== undefined && isRepeat(renewed, event)) renewed.end = null;
     for (const failure of this.#endedBy(event)) {
       failure.end ??= event;
       failure.notBeforeMs = Math.max(failure.notBeforeMs, nowMs + READING_MS);
@@ -187,6 +189,12 @@ export function isFailureSummary({ type, data }: ClusterEvent): boolean {
   return type === "notifier.summary" && [ENDED, UNENDED].includes(data["why"] ?? "");
 }
 
+/** The log has no resource for the notifier's own events. Lists and silences need it. */
+function withResource(summary: ClusterEvent): ClusterEvent {
+  const [kind, resource = null] = subjectOf(summary).split(" ");
+  return kind === "resource" ? { ...summary, resource } : summary;
+}
+
 function keyOf(type: string, event: ClusterEvent): string {
   const isPowerOn = type === "fencing.failed" && event.data["action"] === "on";
   return `${type} of ${subjectOf(event)}${isPowerOn ? POWER_ON : ""}`;
@@ -195,6 +203,13 @@ function keyOf(type: string, event: ClusterEvent): string {
 function isRepeat({ last, end }: Failure, { atMs }: ClusterEvent): boolean {
   if (end !== null && Math.abs(atMs - end.atMs) >= SETTLE_MS) return false;
   return Math.abs(atMs - last.atMs) < REPEAT_MS;
+}
+
+/** A failed stop is worse than other failures, because it fences the node or blocks the resource. */
+function isWorse({ first }: Failure, event: ClusterEvent): boolean {
+  const rise = EVENT_SEVERITIES.indexOf(event.severity) - EVENT_SEVERITIES.indexOf(first.severity);
+  if (rise !== 0) return rise > 0;
+  return event.data["task"] === "stop" && first.data["task"] !== "stop";
 }
 
 function dueAtMs({ last, end, repeats, reported, unreportedAtMs }: Failure): WallMs | null {
