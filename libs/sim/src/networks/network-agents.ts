@@ -34,8 +34,8 @@ export interface ServiceCall {
 export interface AgentObserver {
   onBegin(call: ServiceCall): void;
   onEnd(call: ServiceCall): void;
-  /** Called when a monitor has succeeded. */
-  onSound(service: Service, node: NodeName, part: string): void;
+  /** Called when a monitor or probe has ended without an error. */
+  onMonitored(call: ServiceCall, isRunning: boolean): void;
   /** Called when an address has failed, or has been removed from its card. */
   onDamage(service: Service, node: NodeName, part: string): void;
 }
@@ -84,7 +84,7 @@ export class NetworkAgents {
       if (rc !== targetRc) this.#world.note(`  < ${text}: ${rc}`);
       if (rc === RC.error) this.#observer.onDamage(service, node.name, part);
       else if (task !== "monitor") this.#observer.onEnd(call);
-      else if (rc === RC.ok) this.#observer.onSound(service, node.name, part);
+      else this.#observer.onMonitored(call, rc !== RC.notRunning);
       return { status: "done", rc, exitReason: "" };
     };
     const isSlow = address === undefined && task !== "monitor";

@@ -76,7 +76,7 @@ export class NetworkWorkload implements Workload {
         judgeOf(call.service).onBegin(call);
       },
       onEnd: (call) => judgeOf(call.service).onEnd(call),
-      onSound: (service, node, part) => judgeOf(service).onSound(node, part),
+      onMonitored: (call, isRunning) => judgeOf(call.service).onMonitored(call, isRunning),
       onDamage: (service, node, part) => judgeOf(service).onDamage(node, part),
     });
     world.workload = this;
@@ -113,6 +113,7 @@ export class NetworkWorkload implements Workload {
   }
 
   onAnnouncement(node: NodeName, ip: string): void {
+    this.#history.sample();
     for (const [address, judge] of this.#addresses) {
       if (address.ip !== ip) continue;
       judge.onAnnouncement(node);

@@ -83,7 +83,7 @@ export function seemingGains(history: History, { service, host, rival }: Pair): 
  */
 export function awaitsLatePort(history: History, { host }: Pair, network: string): boolean {
   const outage = history
-    .periods((moment) => Object.values(moment).every(({ ports }) => !ports[network]!.isAttached))
+    .periods((moment) => Object.values(moment).every(({ ports }) => ports[network]!.isDetached))
     .findLast(({ fromMs, toMs }) => toMs - fromMs > GRACE_MS + NOTICE_MS);
   if (outage === undefined) return false;
   const sinceMs = history.nowMs - outage.toMs;

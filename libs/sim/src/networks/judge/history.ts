@@ -12,6 +12,8 @@ export interface PortState {
   readonly reachesClient: boolean;
   /** True if the evidence shows that the node is attached. */
   readonly isAttached: boolean;
+  /** False if it is attached, or if it works and merely has nobody to ask. */
+  readonly isDetached: boolean;
   /** True if it is attached, and no node can have better evidence. */
   readonly isSound: boolean;
 }
@@ -123,6 +125,7 @@ export class History {
       hasCarrier: segment.hasCarrier(name),
       reachesClient: segment.reachesClient(name),
       isAttached,
+      isDetached: !isAttached && (hasRouter || !segment.reachesClient(name)),
       isSound: isAttached && (evidence === EVIDENCE.router || !segment.isRouterUp),
     };
   }

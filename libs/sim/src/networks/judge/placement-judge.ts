@@ -99,8 +99,12 @@ export class PlacementJudge {
     if (this.holds(node, part)) this.#damaged.add(part);
   }
 
-  onSound(node: NodeName, part: string): void {
-    if (this.holds(node, part)) this.#damaged.delete(part);
+  /** After a cleanup, an address that was found gone needs no stop. */
+  onMonitored({ node, part }: ServiceCall, isRunning: boolean): void {
+    if (!this.holds(node, part)) return;
+    if (isRunning) return void this.#damaged.delete(part);
+    this.#places.delete(part);
+    this.#started.delete(part);
   }
 
   onPowerLoss(node: NodeName): void {
