@@ -60,6 +60,14 @@ export function graceMs(history: History, { service, host, rival }: Pair): numbe
   return overlaps || outages.length > 1 ? LONG_GRACE_MS : GRACE_MS;
 }
 
+/** The time since the rival last returned to one of the networks, where its grace begins anew. */
+export function steadyForMs(history: History, { service, rival }: Pair): number {
+  const times = service.networks.map((network) =>
+    history.heldForMs((moment) => moment[rival]!.ports[network]!.isSound),
+  );
+  return Math.min(...times.filter((timeMs) => timeMs > 0));
+}
+
 /** Returns the networks on which the rival has lately seemed better, for about the grace. */
 export function seemingGains(history: History, { service, host, rival }: Pair): readonly string[] {
   const seemsBetterOn =

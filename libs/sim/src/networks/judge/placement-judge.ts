@@ -12,6 +12,7 @@ import {
   isEligible,
   isSurelyBetter,
   seemingGains,
+  steadyForMs,
 } from "./comparison.ts";
 import type { History, Test } from "./history.ts";
 
@@ -131,8 +132,10 @@ export class PlacementJudge {
   #judgeStay(pair: Pair, settledMs: number): void {
     const history = this.#history;
     const heldMs = history.heldForMs(isSurelyBetter(pair));
-    const betterMs = Math.min(heldMs, settledMs, history.nowMs - this.#hostSinceMs);
-    if (betterMs <= MARGIN_MS || betterMs <= graceMs(history, pair) + MARGIN_MS) return;
+    if (heldMs <= MARGIN_MS) return;
+    const hostedMs = history.nowMs - this.#hostSinceMs;
+    const betterMs = Math.min(heldMs, settledMs, hostedMs, steadyForMs(history, pair));
+    if (betterMs <= graceMs(history, pair) + MARGIN_MS) return;
     if (!canBeCommanded(history, pair.rival)) return;
     const better = `${pair.rival} has been better for ${Math.round(heldMs)} ms`;
     this.#report(`${pair.service.name} stays unreachable on ${pair.host}, although ${better}`);
