@@ -218,6 +218,7 @@ const SYSTEM = [
     "unfenceable-peer",
     "waiting-clients",
   ]),
+  clusters("attachment", "pulled cables, dead ports, a switch's reboot", 120, ["attachment"]),
   clusters("nodes", "adding nodes, restarting services, keys", 370, [
     "key-files",
     "new-addresses",
@@ -268,7 +269,7 @@ const SYSTEM = [
   machines("rooms", "the recipe for two rooms, power losses and a cut link", 420, [
     "systemd/rooms/*",
   ]),
-  machines("agents", "our resource agents beside Debian's", 110, ["agents/*"]),
+  machines("agents", "our resource agents beside Debian's", 280, ["agents/*"]),
   machines("sbd", "SBD on loop devices, beside Debian's sbd", 100, ["sbd/*"]),
   machines("bus", "simultaneous joins and key rotations", 300, ["systemd/bus/reloads"]),
   {

@@ -56,6 +56,7 @@ export function loopbackMachine(place: TestNode, options: MachineEnvironment): M
       Promise.reject(new Error("machines on the loopback network cannot be disconnected")),
     reconnect: () =>
       Promise.reject(new Error("machines on the loopback network cannot be disconnected")),
+    addCard: () => Promise.reject(new Error("machines on the loopback network have no cards")),
     setPacketLoss: () =>
       Promise.reject(new Error("machines on the loopback network have no cable")),
     run: () =>

@@ -44,6 +44,8 @@ export interface Machine {
   /** Takes the machine off the network, until `reconnect`. Needs namespaces. */
   disconnect(): Promise<void>;
   reconnect(): Promise<void>;
+  /** Gives the machine another network card, until it loses its power. Needs namespaces. */
+  addCard(names: Readonly<Record<"card" | "port" | "bridge", string>>): Promise<void>;
   /**
    * Sets the packet loss, which persists across reboots. An empty list clears it. Needs namespaces.
    */

@@ -125,6 +125,7 @@ export function namespaceMachine(place: TestNode, options: NamespaceOptions): Ma
     },
     disconnect: () => setPortForwarding(port, false),
     reconnect: () => setPortForwarding(port, true),
+    addCard: (names) => plugIn({ ...names, pid: init }),
     run(script) {
       const env = {
         PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
