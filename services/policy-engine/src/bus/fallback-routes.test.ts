@@ -87,6 +87,7 @@ function routing(names = ["b"]) {
   /** The servers that do not answer, although their connections look alive. */
   const stale = new Set<string>();
   const calls: string[] = [];
+  const connects: string[] = [];
   const open = new Map<string, { isListening: boolean }>();
   const way = (name: string) => {
     let isConnected = true;
@@ -119,6 +120,7 @@ function routing(names = ["b"]) {
     },
     connector: {
       async connect({ servers: [url] }) {
+        connects.push(url);
         open.set(new URL(url).hostname, { isListening: false });
         return way(new URL(url).hostname);
       },
@@ -135,7 +137,7 @@ function routing(names = ["b"]) {
     void routes.busTo("b").request("subject", new Uint8Array(), 1_000);
     return calls.at(-1);
   };
-  return { routes, config, report, request, answer, stale, calls };
+  return { routes, config, report, request, answer, stale, calls, connects };
 }
 
 const WHOLE = "san=up nats=up";
@@ -198,4 +200,11 @@ test("a broadcast also reaches the servers of active routes", async () => {
   }
   const published = calls.filter((call) => call.startsWith("publish"));
   expect(published).toEqual(["own", "own", "b-san", "b"].map((name) => `publish ${name}`));
+});
+
+test("two peers with the same address on a link keep one connection each", async () => {
+  const { report, config, connects } = routing(["b", "c"]);
+  config.membership.links[0].addresses.c = "b-san";
+  for (let left = 5; left > 0; left -= 1) await report(WHOLE);
+  expect(connects).toHaveLength(2);
 });

@@ -87,7 +87,7 @@ class Routes implements FallbackRoutes {
   #config: QuorateConfig;
   /** Each peer's targets in the current configuration, in order of preference. */
   readonly #targets = new Map<NodeName, readonly RouteTarget[]>();
-  /** By URL. */
+  /** By `keyOf` their targets. */
   readonly #routes = new Map<string, FallbackRoute>();
   /** Routes that are closed once their requests are answered. */
   readonly #retired = new Set<FallbackRoute>();
@@ -125,7 +125,7 @@ class Routes implements FallbackRoutes {
   busTo(node: NodeName): Pick<Bus, "request"> {
     if (!this.#neededAtMs.has(node)) return this.#options.bus;
     const usable = this.#targetsOf(node)
-      .flatMap(({ url }) => this.#routes.get(url) ?? [])
+      .flatMap((target) => this.#routes.get(keyOf(target)) ?? [])
       .filter(({ isUsable }) => isUsable);
     // Heartbeats reveal a dead link sooner than a ping does
     const links = this.#peers.find((peer) => peer.node === node)?.links ?? [];
@@ -186,8 +186,7 @@ class Routes implements FallbackRoutes {
       }
     }
     for (const route of unwanted) {
-      const { url } = route.target;
-      if (this.#routes.get(url) === route) this.#routes.delete(url);
+      this.#routes.delete(keyOf(route.target));
       route.setActive(false);
       this.#retired.add(route);
     }
@@ -198,13 +197,9 @@ class Routes implements FallbackRoutes {
     }
   }
 
-  /** Replaces a route whose address now belongs to another node or link. */
   #routeTo(target: RouteTarget, isActive: boolean): FallbackRoute {
-    const known = this.#routes.get(target.url);
-    if (known?.target.node === target.node && known.target.link === target.link) return known;
-    const route = new FallbackRoute(target, isActive, this.#options);
-    this.#routes.set(target.url, route);
-    return route;
+    const open = (): FallbackRoute => new FallbackRoute(target, isActive, this.#options);
+    return this.#routes.getOrInsertComputed(keyOf(target), open);
   }
 
   /** Pings on the arrival of a report, which has woken this thread anyway. */
@@ -216,4 +211,9 @@ class Routes implements FallbackRoutes {
     this.#turn += 1;
     void waiting[this.#turn % waiting.length]?.ping();
   }
+}
+
+/** The URL is not enough, because quorate.yaml may give two nodes the same address on a link. */
+function keyOf({ node, link, url }: RouteTarget): string {
+  return `${node} ${link ?? ""} ${url}`;
 }
