@@ -244,6 +244,7 @@ const SYSTEM = [
   clusters("interfaces", "alerts, metrics, clients, Pacemaker's tools", 340, [
     "alarms",
     "alert-agents",
+    "cut-notifier",
     "live-warnings",
     "metrics",
     "notify",

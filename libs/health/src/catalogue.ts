@@ -522,7 +522,7 @@ export const OF_DC = {
   },
   "link-bus": {
     summary: "The bus cannot use link {links} {nodes}, so a broken cable can get a node fenced",
-    remedy: "Open TCP port {port} on that network, and test it with: {command}",
+    remedy: "Open TCP port {port} there, let nats-server listen on it, and run: {command}",
     command: "quorate preflight",
     delayMs: 15_000,
     causes: ["bus", "bus-config"],

@@ -31,6 +31,12 @@ test("a closed port of the bus is an error", () => {
   ]);
 });
 
+test("a link that the bus never uses is a warning", () => {
+  expect(rows((path) => ({ lacksBus: path === "ab" }))).toEqual([
+    "warning a: the bus cannot use link san",
+  ]);
+});
+
 test("a dead link is not reported as a closed port too", () => {
   expect(rows(() => ({ isHeard: false, closedBusPort: 4_222 }))).toEqual(
     NODES.map((node) => `error ${node}: receives no heartbeats on link san`),

@@ -1,5 +1,5 @@
 /** Checks that heartbeats and the bus pass between all nodes on each link that they share. */
-import { type Fault, error } from "./fault.ts";
+import { type Fault, error, warning } from "./fault.ts";
 import { listed, nodesText } from "./lists.ts";
 import type { Fact, NodeFacts } from "./node-facts.ts";
 import type { LinkNeed } from "./preflight-input.ts";
@@ -10,6 +10,9 @@ interface LinkSite {
   readonly reported: readonly LinkFacts[];
   readonly links?: readonly LinkNeed[];
 }
+
+const NO_BUS_REMEDY =
+  "name the nodes in nats.servers, keep membership.natsLink true, and use no link-local addresses";
 
 /** If no peer receives a node's heartbeats, that node is reported once instead of once per peer. */
 export function* checkLinks({ reported, links = [] }: LinkSite): Iterable<Fault> {
@@ -26,6 +29,8 @@ export function* checkLinks({ reported, links = [] }: LinkSite): Iterable<Fault>
       else if (isMute(own)) yield fault("its heartbeats reach no other node");
       else if (silent.length > 0) yield fault(`receives no heartbeats from ${nodesText(silent)}`);
       yield* checkBus(own, nodes, link);
+      if (nodes.some((peer) => pathOf(own, peer, link)?.lacksBus === true))
+        yield warning(own.node, `the bus cannot use link ${link}`, NO_BUS_REMEDY);
     }
   }
 }

@@ -49,8 +49,16 @@ const NODE_FACTS = {
     orNull: [
       {
         node: "string",
-        /** `closedBusPort` is set if the peer's nats-server cannot be reached on this link. */
-        links: [{ link: "string", isHeard: "boolean", closedBusPort: { orNull: "number" } }],
+        links: [
+          {
+            link: "string",
+            isHeard: "boolean",
+            /** Set if the peer's nats-server cannot be reached on this link. */
+            closedBusPort: { orNull: "number" },
+            /** True if the configuration keeps the bus from using this further link. */
+            lacksBus: { orNull: "boolean" },
+          },
+        ],
       },
     ],
   },

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { QuorumLoss } from "./quorum-loss.ts";
 import { LivenessBench, SILENT, cibWith } from "../testbed/liveness-bench.ts";
 
 const UNHEARD = { ...SILENT, majoritySuspects: false, suspectedBy: ["n1"] };
@@ -188,14 +189,28 @@ describe("after an election during which heartbeats have passed", () => {
     expect(b.leftMs()).toBe(0);
   });
 
-  test("the leader whose crash has caused it gets no hold", () => {
+  test.each([2_000, 20_000])("the leader whose crash has caused %i ms of it gets no hold", (ms) => {
     const b = bench(null);
     b.see(SILENT);
     b.liveness.onRaftStatus({ leader: null });
-    b.run(2_000);
+    b.run(ms);
     b.liveness.onRaftStatus({ leader: "n1" });
     b.run(50);
     expect(b.liveness.isCondemned("n3")).toBe(true);
+  });
+
+  test("a silent node is awaited if a link has failed meanwhile", () => {
+    const loss = new QuorumLoss();
+    const links = [{ link: "udp:lan", up: false, silentMs: 9_000 }];
+    const peers = [
+      { node: "n2", state: "alive", links, mutual: true, suspectedBy: [] },
+      { node: "n3", ...SILENT, links },
+    ];
+    loss.onLeaderLost();
+    loss.onReport({ connectedQuorum: true, peers }, 0, 60_000);
+    loss.advance(20_000);
+    loss.onLeader({ peers }, 20_000, 5_000);
+    expect(loss.awaitedSinceMs("n3", true)).toBe(20_000);
   });
 });
 

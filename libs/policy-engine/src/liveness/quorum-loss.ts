@@ -19,11 +19,15 @@ export interface QuorumWaitLimits {
   readonly deadTimeMs: number;
 }
 
+const NATS_LINK = "nats";
+
 export class QuorumLoss {
   /** How long this process has run without quorum, or null while it has quorum. */
   #durationMs: number | null = null;
   /** How long this process has run with quorum but without a leader, or null if it knows one. */
   #leaderlessMs: number | null = null;
+  /** True if heartbeats of a running peer have stopped on a link during that time. */
+  #hasLinkFailed = false;
   #hadQuorum = false;
   /**
    * Switch ports recover seconds apart, and the bus later than the heartbeats. These are the peers
@@ -44,8 +48,12 @@ export class QuorumLoss {
 
   /** An election that takes less than `outageMs` is no outage, or every failover would wait. */
   onLeader({ peers }: Pick<MembershipReport, "peers">, nowMs: number, outageMs: number): void {
-    if ((this.#leaderlessMs ?? 0) >= outageMs) this.#endOutage(peers, nowMs);
+    const isOutage = (this.#leaderlessMs ?? 0) >= outageMs;
+    // Only a failed link explains a silence. Otherwise the silent node may be the former leader
+    const affected = peers.filter(({ state }) => this.#hasLinkFailed || state === "alive");
+    if (isOutage) this.#endOutage(affected, nowMs);
     this.#leaderlessMs = null;
+    this.#hasLinkFailed = false;
   }
 
   #endOutage(peers: MembershipReport["peers"], nowMs: number): void {
@@ -57,6 +65,12 @@ export class QuorumLoss {
 
   /** A peer is awaited for `limitMs`. A further outage does not renew that time. */
   onReport({ connectedQuorum, peers }: MembershipReport, nowMs: number, limitMs: number): void {
+    if (this.#leaderlessMs !== null)
+      this.#hasLinkFailed ||= peers.some(
+        ({ state, links }) =>
+          state === "alive" &&
+          links.some(({ link, up, silentMs }) => link !== NATS_LINK && !up && silentMs !== null),
+      );
     if (!connectedQuorum) return void (this.#durationMs ??= 0);
     if (this.#durationMs !== null) this.#endOutage(peers, nowMs);
     const isOver = (sinceMs = Infinity): boolean => nowMs - sinceMs >= limitMs;

@@ -20,7 +20,9 @@ export function routeTargets(config: QuorateConfig, node: NodeName): readonly Ro
   const place = config.nodes.find(({ name }) => name === node);
   if (place === undefined) return [];
   const hosts = [place.address, place.name, `[${place.address}]`];
-  const main = config.nats.servers.find((server) => hosts.includes(new URL(server).hostname));
+  const isOwn = ({ hostname }: URL): boolean =>
+    hosts.includes(hostname) || hostname.startsWith(`${place.name}.`);
+  const main = config.nats.servers.find((server) => isOwn(new URL(server)));
   if (main === undefined) return [];
   const { protocol, port: given } = new URL(main);
   const port = Number(given || NATS_PORT);
@@ -34,4 +36,14 @@ export function routeTargets(config: QuorateConfig, node: NodeName): readonly Ro
     targets.set(url, { node, link, url, port });
   }
   return [...targets.values(), { node, link: null, url: main, port }];
+}
+
+/** True for a link after the first that this node shares with the peer, but the bus never uses. */
+export function lacksBus(config: QuorateConfig, node: NodeName, name: string): boolean {
+  const { links, natsLink } = config.membership;
+  const { addresses = {} } = links.slice(1).find((link) => link.name === name) ?? {};
+  const address = addresses[config.node] === undefined ? undefined : addresses[node];
+  const isMain = config.nodes.some((one) => one.name === node && one.address === address);
+  if (address === undefined || isMain) return false;
+  return !natsLink || !routeTargets(config, node).some(({ link }) => link === name);
 }

@@ -4,6 +4,7 @@ import type { Fact } from "@quorate/health";
 import type { Engine } from "@quorate/policy-engine";
 import { type QuorateConfig, settle } from "@quorate/runtime";
 import type { FallbackRoutes } from "../bus/fallback-routes.ts";
+import { lacksBus } from "../bus/route-targets.ts";
 import type { LiveConfig } from "./live-config.ts";
 
 export interface LinkTestParts {
@@ -26,6 +27,7 @@ export async function testLinks(parts: LinkTestParts): Promise<readonly Fact<"pe
       isHeard: up,
       closedBusPort:
         unconnected.find((one) => one.node === node && one.link === link)?.port ?? null,
+      lacksBus: lacksBus(parts.live.present, node, link),
     })),
   }));
 }
