@@ -30,7 +30,9 @@ export function attachmentFindings({ cib, view }: Pick<Replica, "cib" | "view">)
     const head = { resource: addresses[0]!.id, network };
     if (detached.length === 0) return doubtOf(segment, head) ?? [];
     const values = { ...head, cause: causeText(segment, detached) };
-    const found = finding("detached/node", values);
+    // A fault of another node is another alert
+    const node = detached.length === 1 ? detached[0]! : null;
+    const found = finding("detached/node", { ...values, node });
     if (cutOff.length === 0) return found;
     const services = listed([...new Set(cutOff.map(({ top }) => top))]);
     return [
