@@ -124,11 +124,8 @@ export class NetworkWorkload implements Workload {
   onSwitchOff(node: NodeName): void {
     this.switchedOff.push(node);
     const { services, segments } = this.#site;
-    // A network on which nobody has ever answered decides nothing
-    const networks = services
-      .flatMap((service) => service.networks)
-      .filter((network) => !segments.some(({ name, isMute }) => name === network && isMute));
-    const violation = unfairFencing(this.#history, node, networks);
+    const used = segments.filter(({ name }) => services.some((one) => one.networks.includes(name)));
+    const violation = unfairFencing(this.#history, node, used);
     if (violation !== null) this.#report(violation);
   }
 

@@ -1,14 +1,15 @@
 /** Of two nodes that lose each other, one without a carrier to its clients must not win. */
 import type { NodeName } from "@quorate/core";
+import type { SegmentPlan } from "../../world/segments.ts";
 import { PAIRED_MS, isInMajority } from "./cluster-state.ts";
 import { NOTICE_MS } from "./comparison.ts";
-import type { History, Test } from "./history.ts";
+import type { History, NodeState, Test } from "./history.ts";
 
-/** Call when `victim` is switched off. `networks` are those with floating addresses. */
+/** Call when `victim` is switched off. `segments` are those with floating addresses. */
 export function unfairFencing(
   history: History,
   victim: NodeName,
-  networks: readonly string[],
+  segments: readonly SegmentPlan[],
 ): string | null {
   const [winner, ...others] = Object.keys(history.now).filter((node) => node !== victim);
   const paired = history.periods((moment) => isInMajority(moment, victim)).at(-1);
@@ -20,10 +21,21 @@ export function unfairFencing(
     [winner, victim].every((node) => moment[node]!.processes === before[node]!.processes);
   if (history.heldForMs(isUndisturbed) < history.nowMs - paired.toMs + PAIRED_MS) return null;
   const isUnequal: Test = (moment) =>
-    networks.every((name) => moment[victim]!.ports[name]!.hasCarrier) &&
-    networks.some((name) => !moment[winner]!.ports[name]!.hasCarrier);
+    segments.every(({ name }) => moment[victim]!.ports[name]!.hasCarrier) &&
+    lacksCarrier(moment[winner]!, segments);
   const isClear = history
     .periods(isUnequal)
     .some(({ fromMs, toMs }) => fromMs <= paired.toMs && toMs >= paired.toMs + NOTICE_MS);
   return isClear ? `${winner} has no carrier, and fences ${victim}, which has` : null;
+}
+
+/**
+ * A network without a router may be a direct cable, so such networks count only all together, and
+ * only if there is no other. One on which nobody has ever answered decides nothing.
+ */
+function lacksCarrier({ ports }: NodeState, segments: readonly SegmentPlan[]): boolean {
+  const known = segments.filter(({ isMute }) => isMute !== true);
+  const routed = known.filter(({ hasRouter }) => hasRouter === true);
+  const isLost = ({ name }: SegmentPlan): boolean => !ports[name]!.hasCarrier;
+  return routed.length > 0 ? routed.some(isLost) : known.length > 0 && known.every(isLost);
 }
