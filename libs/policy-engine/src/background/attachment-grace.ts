@@ -20,6 +20,7 @@ export class AttachmentGrace {
   /** The ends of this node's last outages, oldest first. */
   #returnsMs: readonly MonotonicMs[] = [];
   #loss = 0;
+  #isSecondBest = false;
   #isReturning = false;
 
   constructor(node: NodeName) {
@@ -41,6 +42,7 @@ export class AttachmentGrace {
     if (loss !== this.#loss) this.#isReturning = loss < this.#loss;
     this.#loss = loss;
     const own = hasQuorum ? (segment.ranks.get(this.#node) ?? RANK.detached) : RANK.detached;
+    this.#isSecondBest = segment.ranks.values().some((rank) => rank > own);
     for (const node of new Set([...segment.ranks.keys(), ...this.#betterSinceMs.keys()])) {
       if ((segment.ranks.get(node) ?? own) >= own) this.#betterSinceMs.delete(node);
       else if (!this.#betterSinceMs.has(node)) this.#betterSinceMs.set(node, nowMs);
@@ -52,12 +54,14 @@ export class AttachmentGrace {
     const lastReturnMs = this.#returnsMs.at(-1) ?? Number.NEGATIVE_INFINITY;
     const flaps =
       this.#returnsMs.length === FLAPS.count && lastReturnMs - this.#returnsMs[0]! < FLAPS.withinMs;
+    // The best node must report first, or the service would move twice
+    const lagMs = this.#isSecondBest ? SILENCE_MS : 0;
     return new Map(
       this.#betterSinceMs.entries().map(([node, sinceMs]) => {
         // The report of a node that had no quorum arrives only after the return
         const wasCommon = (this.#outageSinceMs.get(node) ?? sinceMs) <= lastReturnMs + SILENCE_MS;
         const steadyMs = wasCommon || flaps ? lastReturnMs + COMMON_OUTAGE_GRACE_MS : sinceMs;
-        return [node, Math.max(sinceMs + graceMs, steadyMs)];
+        return [node, Math.max(sinceMs + graceMs, steadyMs) + lagMs];
       }),
     );
   }

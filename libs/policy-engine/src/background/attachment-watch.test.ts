@@ -203,6 +203,17 @@ describe("a running service", () => {
     ]);
   });
 
+  test("moves once, to the node that reaches the router, although it prefers another", () => {
+    const { plug, run, where } = site({
+      nodes: ["n1", "n2", "n3", "n4"],
+      constraints: at("web", "n1", 200) + at("web", "n2", 100),
+    });
+    plug("pulled", "n1");
+    plug("island", "n2 n3");
+    expect(run(10)).not.toContain("n2");
+    expect(where()).toBe("n4");
+  });
+
   test("stays, and is critical, if the only better node may not run it", () => {
     const { plug, run, health } = site({ constraints: at("server", "n3", "-INFINITY") });
     plug("pulled", "n1 n2");

@@ -149,11 +149,17 @@ function hasOutlasted(node: NodeName, other: NodeName, at: Situation): boolean {
   );
 }
 
+/** Tries first those of the better nodes that no other one beats. */
 function towards(better: readonly NodeName[], at: Situation): readonly Trial[] {
-  if (better.length === 0) return [];
-  const others = at.online.filter((node) => !better.includes(node));
-  const avoided = new Map(others.map((node) => [node, reasonAgainst(node, better[0]!, at)]));
-  return [trialWithout(avoided, at)];
+  const best = better.filter((node) => !better.some((one) => advantages(one, node, at).length > 0));
+  const choices = best.length === better.length ? [better] : [best, better];
+  return choices
+    .filter(({ length }) => length > 0)
+    .map((nodes) => {
+      const others = at.online.filter((node) => !nodes.includes(node));
+      const reasons = others.map((node) => [node, reasonAgainst(node, nodes[0]!, at)] as const);
+      return trialWithout(new Map(reasons), at);
+    });
 }
 
 function trialWithout(avoided: ReadonlyMap<NodeName, string>, at: Situation): Trial {
