@@ -578,7 +578,7 @@ export const OF_CLUSTER = {
     summary: "{cause}. Services with an address in that network prefer other nodes",
     remedy: "Check the cable, the switch port and the network settings",
     accept: "possible",
-    causes: ["unreachable"],
+    delayMs: 1_000,
     legacy: "none",
   },
   "detached/silent": {

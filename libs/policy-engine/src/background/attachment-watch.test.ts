@@ -1,6 +1,6 @@
 /** The watches of several nodes share one replica, and every plan is carried out at once. */
 import { moveConstraint, parseCib } from "@quorate/cib";
-import type { Copy } from "@quorate/health";
+import { type Copy, withoutConsequences } from "@quorate/health";
 import {
   applyCommand,
   createReplica,
@@ -14,6 +14,7 @@ import { attachmentLacks } from "../explain/machine-faults.ts";
 import type { NetworkReading, NetworkRequest } from "../io/network-ports.ts";
 import { settle } from "../planning/settle.ts";
 import { attachmentFindings } from "../problems/attachment-findings.ts";
+import { ProblemDebounce } from "../problems/problem-debounce.ts";
 import { mayChangePlacement } from "../resource-state/attachment.ts";
 import { fakeTaskContext } from "../testbed/fake-task-context.ts";
 import { AttachmentWatch } from "./attachment-watch.ts";
@@ -701,4 +702,16 @@ test("a node knows without quorum that it has lost its carrier", () => {
   plug("pulled", "n1");
   run(0.5);
   expect([...watches.values()].map(({ hasLostCarrier }) => hasLostCarrier)).toEqual([true, false]);
+});
+
+test("a link that flaps within the grace period moves nothing, but is a warning", () => {
+  const { plug, run, replica } = site({ properties: { "pause-tolerance": "10s" } });
+  const debounce = new ProblemDebounce({ beginMs: 3_000, endMs: 10_000 }, [], 0);
+  const problems = Array.from({ length: 20 }, (_, second) => {
+    plug(second % 4 < 2 ? "pulled" : "up", "n1");
+    expect(run(1)).toBe("");
+    const found = withoutConsequences(attachmentFindings(replica), []);
+    return debounce.update(found, { nowMs: second * 1_000, wallMs: 0 });
+  });
+  expect(problems.at(-1)).toMatchObject([{ kind: "detached", node: "n1", isFlapping: true }]);
 });
