@@ -3,7 +3,6 @@
  * switch. This process is the client and the router there. The tests build on each other, because
  * a link that has returned attracts no running service for a while.
  */
-import { execFileSync } from "node:child_process";
 import { createConnection } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
@@ -70,6 +69,10 @@ async function servedBy(nodes: readonly string[], what?: string): Promise<string
   return node;
 }
 
+/** Gives the client an outdated ARP entry that it trusts, so only an announcement helps. */
+const misdirectClient = (): Promise<void> =>
+  ip("neigh", "replace", ADDRESS, "lladdr", "02:00:00:00:78:99", "dev", SWITCH, "nud", "reachable");
+
 const holders = (): string[] =>
   NODES.filter((node) => cluster.machine(node).holdings().addresses.includes(ADDRESS));
 
@@ -98,7 +101,7 @@ describe.runIf(KIND === "namespaces")("a cluster with a second network", () => {
     await ip("addr", "add", `${ROUTER}/24`, "dev", SWITCH);
     // The client keeps its carrier while all nodes' ports are down
     await ip("link", "add", "stub", "up", "master", SWITCH, "type", "veth", "peer", "stub-end");
-    await ip("link", "set", "stub-end", "up");
+    await ip("link", "set", "stub-end", "arp", "off", "up");
     // Like a router, the client asks for an address again only after hours
     await ip("ntable", "change", "name", "arp_cache", "dev", SWITCH, "base_reachable", "14400000");
     for (const node of NODES) {
@@ -182,16 +185,14 @@ describe.runIf(KIND === "namespaces")("a cluster with a second network", () => {
     await quorate(`resource move address ${next}`);
     await expect.poll(holders, { timeout: STEP_TIMEOUT_MS }).toEqual([next]);
     await sleep(2_000);
+    await misdirectClient();
     await setPorts(NODES, "master", SWITCH);
     await servedBy([next], "from the switch's return to the next answer");
     await quorate("resource clear address");
   });
 
   test("an address is announced again at the interval of its monitor", async () => {
-    const wrong = ["lladdr", "02:00:00:00:78:99", "dev", SWITCH];
-    await ip("neigh", "replace", ADDRESS, ...wrong, "nud", "reachable");
-    const entry = (): string => String(execFileSync("ip", ["neigh", "show", ADDRESS]));
-    await expect.poll(entry, { timeout: STEP_TIMEOUT_MS, interval: 250 }).not.toContain("78:99");
+    await misdirectClient();
     expect(await servedBy(NODES)).toBe(active);
   });
 
