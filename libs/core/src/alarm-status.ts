@@ -14,7 +14,7 @@ export interface DirectAlarm extends Pick<
   readonly remedy: string;
 }
 
-/** A notifier's report on a sink that it delivers to. */
+/** A notifier's report on a sink. It is empty if another node delivers to the sink. */
 export interface SinkReach {
   readonly sink: string;
   /** True if the last attempt succeeded. */

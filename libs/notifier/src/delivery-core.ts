@@ -168,20 +168,20 @@ export function createDeliveryCore(options: {
     nowMs: MonotonicMs,
     present: Active["recipients"] = new Map(),
   ): Active {
-    const known = new Map(cursors.map(({ recipient, position }) => [recipient, position]));
+    const known = new Map(cursors.map((kept) => [kept.recipient, kept]));
     const recipients = new Map(
       routes
         .filter((route) => isInShare(share, route))
         .map((route) => {
-          const cursor = known.get(route.name) ?? BEGINNING;
-          const parts = { route, limits, cursor, silences, nextId, wallMs: nowMs + aheadMs };
+          const { position: cursor = BEGINNING, isNew = false } = known.get(route.name) ?? {};
+          const parts = { route, limits, cursor, isNew, silences, nextId, wallMs: nowMs + aheadMs };
           const recipient = present.get(route.name) ?? new Recipient(parts);
           recipient.useRoute(route);
           return [route.name, recipient];
         }),
     );
-    const intervalMs = limits.commitIntervalMs;
-    const derivedCursors = new DerivedCursors({ routes, recipients, cursors, intervalMs, nowMs });
+    const times = { intervalMs: limits.commitIntervalMs, nowMs };
+    const derivedCursors = new DerivedCursors({ routes, recipients, cursors, share, ...times });
     return { recipients, derivedCursors };
   }
 

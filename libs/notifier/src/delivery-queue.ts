@@ -5,7 +5,7 @@
  * Invariant: `next` never returns an event before an earlier one about the same subject.
  */
 import { type ClusterEvent, type MonotonicMs, compareEvents, eventPosition } from "@quorate/core";
-import { LISTED_EVENTS_MAX, LISTED_NAMES_LENGTH_MAX } from "./event-bursts.ts";
+import { LISTED_EVENTS_MAX, LIST_LENGTH_MAX, ListText } from "./event-list.ts";
 import { subjectOf } from "./event-subject.ts";
 import type { Position } from "./outbox-position.ts";
 
@@ -13,8 +13,8 @@ export interface Queued {
   readonly event: ClusterEvent;
   /** The outbox position just before the event. The cursor may not pass it while the event waits. */
   readonly after: Position;
-  /** When the event's list is due, or null if it gets a message of its own. */
-  readonly listAtMs: MonotonicMs | null;
+  /** When the event's list is due, or null if it gets a message of its own. `push` may lower it. */
+  listAtMs: MonotonicMs | null;
 }
 
 /** The events of one message, in the order of the log. Only a list has several. */
@@ -35,6 +35,8 @@ export class DeliveryQueue {
   /** The events above `info`. */
   readonly #serious = new Set<Queued>();
   #singleInfos = 0;
+  /** When the newest list is due. */
+  #lastListAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
 
   get length(): number {
     return this.#all.size;
@@ -65,6 +67,7 @@ export class DeliveryQueue {
 
   push(queued: Queued): void {
     const { event, listAtMs } = queued;
+    if (listAtMs !== null) this.#hurryLists(listAtMs);
     this.#all.set(eventPosition(event), queued);
     this.#bySubject.getOrInsert(subjectOf(event), []).push(queued);
     (listAtMs === null ? this.#single : this.#listed).add(queued);
@@ -99,8 +102,30 @@ export class DeliveryQueue {
     const hasBacklog = overtakes && this.#singleInfos > BACKLOG_MIN;
     const wanted = (hasBacklog ? this.#mostUrgent(nowMs) : undefined) ?? this.#oldestDue(nowMs);
     if (wanted === undefined) return null;
+    const message = this.#messageFor(wanted, nowMs);
+    // A flood fills many lists, which are due together
+    const critical = overtakes && message.length > 1 ? this.#firstCritical(nowMs) : undefined;
+    if (critical === undefined || message.includes(critical)) return message;
+    return this.#messageFor(critical, nowMs);
+  }
+
+  /** Makes the listed events due no later than `atMs`, so that they stay in order. */
+  #hurryLists(atMs: MonotonicMs): void {
+    if (atMs < this.#lastListAtMs)
+      for (const queued of this.#listed) queued.listAtMs = Math.min(queued.listAtMs ?? atMs, atMs);
+    this.#lastListAtMs = atMs;
+  }
+
+  /** Returns the message with the oldest event about the subject of `wanted`. */
+  #messageFor(wanted: Queued, nowMs: MonotonicMs): Message {
     const [first = wanted] = this.#relatedTo(wanted);
     return this.#single.has(first) ? [first] : this.#listWith(first, nowMs);
+  }
+
+  #firstCritical(nowMs: MonotonicMs): Queued | undefined {
+    return this.#serious
+      .values()
+      .find((queued) => queued.event.severity === "critical" && this.#isDue(queued, nowMs));
   }
 
   #oldestDue(nowMs: MonotonicMs): Queued | undefined {
@@ -125,15 +150,16 @@ export class DeliveryQueue {
     const untilMs = Math.max(nowMs, first.listAtMs ?? 0);
     const list: [Queued, ...Queued[]] = [first];
     const counts = new Map([[subjectOf(first.event), 1]]);
-    let namesLength = nameLengthOf(first);
+    const text = new ListText();
+    text.add(first.event);
     for (const queued of this.#listed) {
       if (!this.#isDue(queued, untilMs) || list.length >= LISTED_EVENTS_MAX) break;
       const subject = subjectOf(queued.event);
       const count = counts.get(subject) ?? 0;
       const isInOrder = this.#relatedTo(queued)[count] === queued;
       if (!isInOrder || compareEvents(queued.event, first.event) < 0) continue;
-      namesLength += nameLengthOf(queued);
-      if (namesLength > LISTED_NAMES_LENGTH_MAX) break;
+      text.add(queued.event);
+      if (text.length > LIST_LENGTH_MAX) break;
       counts.set(subject, count + 1);
       list.push(queued);
     }
@@ -147,8 +173,4 @@ export class DeliveryQueue {
   #relatedTo({ event }: Queued): Queued[] {
     return this.#bySubject.get(subjectOf(event)) ?? [];
   }
-}
-
-function nameLengthOf({ event }: Queued): number {
-  return event.resource === null ? 0 : event.resource.length + ", ".length;
 }

@@ -19,8 +19,8 @@ const ABOUT = { severity: "error", atMs: 0, node: null, resource: null, data: {}
 const EVENT = { index: 2, ordinal: 0, type: "node.lost", message: "", ...ABOUT };
 
 /** Activates a core, and starts the delivery of one event to each recipient of the share. */
-function deliver(share: Share) {
-  const core = createDeliveryCore({ routes: ROUTES, limits: DELIVERY_DEFAULTS });
+function deliver(share: Share, routes = ROUTES) {
+  const core = createDeliveryCore({ routes, limits: DELIVERY_DEFAULTS });
   const deliveries = core
     .step({ kind: "activate", cursors: CURSORS, share }, 0)
     .filter((effect) => effect.kind === "follow")
@@ -42,6 +42,13 @@ test.each([
   const effects = [...answer({ kind: "delivered" }), ...core.step({ kind: "tick" }, 3_600_000)];
   expect(texts(effects)).toEqual(["commitCursor hook"]);
   expect(core.active()).toBe(share.isDefault);
+});
+
+test("a node that has taken over a sink leaves the cursor of a sink that it lacks alone", () => {
+  const routes = ROUTES.filter(({ name }) => name !== "boss");
+  const { core, answer } = deliver({ isDefault: false, sinks: ["hook"] }, routes);
+  const effects = [...answer({ kind: "delivered" }), ...core.step({ kind: "tick" }, 3_600_000)];
+  expect(texts(effects)).toEqual(["commitCursor hook"]);
 });
 
 test("a hand-over of one sink does not repeat the deliveries to the others", () => {

@@ -1,5 +1,5 @@
 /** Tests what a recipient gets in a flood of events, with virtual time and a fake Raft log. */
-import { type ClusterEvent, Prng, compareEvents, eventId } from "@quorate/core";
+import { type ClusterEvent, Prng, SINKS_DOCUMENT, compareEvents, eventId } from "@quorate/core";
 import { expect, test } from "vitest";
 import {
   DELIVERY_DEFAULTS,
@@ -41,10 +41,13 @@ class Site {
   }
 
   /** Starts another notifier at the committed cursor. */
-  takeOver(route: Route): void {
+  takeOver(route: Route, flags: { readonly isNew?: true } = {}): void {
     this.#core = createDeliveryCore({ routes: [route], limits: DELIVERY_DEFAULTS });
     this.#sending = null;
-    this.step({ kind: "activate", cursors: [{ recipient: "ops", position: this.cursor }] });
+    this.step({
+      kind: "activate",
+      cursors: [{ recipient: "ops", position: this.cursor, ...flags }],
+    });
   }
 
   raise(type: string, about: Partial<ClusterEvent> = {}): void {
@@ -189,7 +192,7 @@ const namedIn = ({ messages }: Site): ReadonlySet<string> =>
 
 test.each([
   { route: WARNINGS, messages: 10 },
-  { route: PERSON, messages: 19 },
+  { route: PERSON, messages: 18 },
 ])("800 failovers are listed in $messages messages, the first at once", ({ route, messages }) => {
   const site = new Site(route);
   failOver(site);
@@ -414,6 +417,116 @@ test("a failure that returns in a silence is not told as resolved", () => {
     "silence",
     "failure repeated",
   ]);
+});
+
+test("the failure of another operation is news, but not its repeats on other nodes", () => {
+  const site = new Site(WARNINGS);
+  const fail = (task: string, node: string): void => {
+    const about = { resource: "lun", node, message: `${task} on ${node}`, data: { task } };
+    site.raise("resource.failed", { severity: "error", ...about });
+    site.run(1_000);
+  };
+  fail("monitor", "n1");
+  site.run(540_000);
+  fail("promote", "n2");
+  expect(site.messages).toEqual(["monitor on n1", "promote on n2"]);
+  for (const node of ["n1", "n2", "n3"]) {
+    for (const task of ["start", "monitor", "promote"]) fail(task, node);
+    site.takeOver(WARNINGS);
+  }
+  expect(site.messages.slice(2)).toEqual(["start on n1"]);
+});
+
+test.each([false, true])("a new recipient gets an ongoing failure (takeover: %s)", (isMoved) => {
+  const site = new Site(STREAM);
+  failFencing(site, 3);
+  site.received.length = 0;
+  site.takeOver(WARNINGS);
+  site.raise("cluster.document-changed", { data: { document: SINKS_DOCUMENT } });
+  site.run(1_000);
+  if (isMoved) site.takeOver(WARNINGS);
+  failFencing(site, 2);
+  site.takeOver(WARNINGS);
+  failFencing(site, 2);
+  expect(site.messages).toEqual([`fencing.failed n2 (after 3 x fencing.failed ${SINCE})`]);
+});
+
+test("a recipient that is new in quorate.yaml gets an ongoing failure", () => {
+  const site = new Site(STREAM);
+  failFencing(site, 3);
+  site.received.length = 0;
+  site.takeOver(WARNINGS, { isNew: true });
+  failFencing(site, 3);
+  expect(site.messages).toEqual([`fencing.failed n2 (after 3 x fencing.failed ${SINCE})`]);
+});
+
+function raiseProblem(site: Site, resource: string): void {
+  const message = `${resource} is DOWN`;
+  site.raise("cluster.problem", { severity: "critical", resource, message });
+}
+
+test("a list quotes its first critical events, ahead of errors", () => {
+  const site = new Site(WARNINGS);
+  for (const resource of "mnopqrs") site.raise("resource.failed", { severity: "error", resource });
+  for (const resource of "abcde") raiseProblem(site, resource);
+  site.run(6_000);
+  expect(site.messages.at(-1)).toBe(
+    "6 more events: 2 x cluster.problem (d, e); 4 x resource.failed (p, q, r, s). " +
+      'Most serious: "resource.failed p"; "d is DOWN"; "e is DOWN"',
+  );
+});
+
+test("critical events wait 5 s at most, and get one list in 5 s", () => {
+  const site = new Site(WARNINGS);
+  const raisedMs = new Map<string, number>();
+  for (const [at, resource] of TARGETS.slice(0, 120).entries()) {
+    site.raise("group.failover-completed", { severity: "warning", resource: `other${at}` });
+    site.run(250);
+    raiseProblem(site, resource);
+    raisedMs.set(resource, at * 500 + 250);
+    site.run(250);
+  }
+  site.run(6_000);
+  for (const [resource, atMs] of raisedMs) {
+    const told = site.received.find(({ message }) => message.split(/\W/).includes(resource));
+    expect(told!.arrivedMs - atMs).toBeLessThanOrEqual(5_000 + DELIVERY_MS);
+  }
+  expect(site.received.length).toBeLessThanOrEqual(2 * 3 + 60 / 5);
+});
+
+test("a critical event does not wait behind a backlog of lists", () => {
+  const site = backlog(WARNINGS, (away) => {
+    for (const resource of TARGETS)
+      away.raise("group.failover-completed", { severity: "warning", resource });
+    for (const resource of "abcd") raiseProblem(away, resource);
+  });
+  site.run(60_000);
+  expect(site.messages.slice(3, 7)).toEqual(["a", "b", "c", "d"].map((name) => `${name} is DOWN`));
+});
+
+test("the text of a list keeps the order of each resource's events", () => {
+  const site = new Site(PERSON);
+  for (const type of ["resource.started", "resource.stopped"])
+    for (const resource of "abc") site.raise(type, { resource });
+  site.raise("resource.started", { resource: "x" });
+  site.raise("resource.stopped", { resource: "y" });
+  site.raise("resource.started", { resource: "y" });
+  site.run(6_000);
+  expect(site.messages.at(-1)).toBe(
+    "3 more events: 1 x resource.started (x); 1 x resource.stopped (y); 1 x resource.started (y)",
+  );
+});
+
+test("a chat can show the whole list of a flapping resource with long error texts", () => {
+  const site = new Site(PERSON);
+  for (let round = 0; round < 200; round += 1) {
+    const message = String(round).padEnd(1_000, ".");
+    site.raise("cluster.problem", { severity: "error", resource: "y", message });
+    site.raise("resource.stopped", { resource: "y" });
+  }
+  site.run(6_000);
+  expect(site.cursor.index).toBe(400);
+  expect(Math.max(...site.messages.map(({ length }) => length))).toBeLessThan(2_400);
 });
 
 test("no repeat is held back while an older notifier may take over", () => {

@@ -8,6 +8,7 @@ export { DELIVERY_DEFAULTS, createDeliveryCore } from "./delivery-core.ts";
 export type { DeliveryCore, DeliveryInput } from "./delivery-core.ts";
 export { ALL_SINKS, isInShare } from "./delivery-share.ts";
 export type { Share } from "./delivery-share.ts";
+export { withIdleSinks } from "./sink-reach.ts";
 export { subjectOf } from "./event-subject.ts";
 export type { HoldRules, Limit } from "./hold-rules.ts";
 export { holdTexts } from "./format-hold-rules.ts";

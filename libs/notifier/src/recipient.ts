@@ -23,7 +23,8 @@ import {
 } from "./delivery-problem-events.ts";
 import { type CommitEffect, Cursor } from "./cursor.ts";
 import { DeliveryQueue, type Message, type Queued } from "./delivery-queue.ts";
-import { EventBursts, listOf } from "./event-bursts.ts";
+import { EventBursts } from "./event-bursts.ts";
+import { listOf } from "./event-list.ts";
 import { PendingDeadLetters, type LetterEffect } from "./pending-dead-letters.ts";
 import { HeldEvents } from "./held-events.ts";
 import { BEGINNING, type Position, comparePositions, positionOf } from "./outbox-position.ts";
@@ -125,7 +126,7 @@ export class Recipient {
   readonly #nextId: () => number;
   readonly #cursor: Cursor;
   readonly #heldEvents: HeldEvents;
-  readonly #repeatedFailures = new RepeatedFailures();
+  readonly #repeatedFailures: RepeatedFailures;
   readonly #bursts = new EventBursts();
   readonly #reach = new Reach();
   readonly #pendingDeadLetters = new PendingDeadLetters();
@@ -184,6 +185,7 @@ export class Recipient {
     readonly route: Route;
     readonly limits: DeliveryLimits;
     readonly cursor: Position;
+    readonly isNew: boolean;
     readonly silences: readonly Silence[];
     readonly nextId: () => number;
     readonly wallMs: WallMs;
@@ -196,6 +198,7 @@ export class Recipient {
     const isSilenced = silences.length > 0 && route.isCopy !== true;
     const mayHold = route.hold !== undefined || route.isPerson === true || isSilenced;
     this.#heldEvents = new HeldEvents(route, silences);
+    this.#repeatedFailures = new RepeatedFailures(options.isNew ? position : BEGINNING);
     this.#read = mayHold ? BEGINNING : position;
     this.#first = position;
     const intervalMs = route.isCopy === true ? COPY_COMMIT_MS : limits.commitIntervalMs;

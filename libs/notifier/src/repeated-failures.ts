@@ -8,11 +8,17 @@
  *
  * Invariant: every repeat that is held back is counted in a later message.
  */
-import { type ClusterEvent, EVENT_SEVERITIES, type WallMs, eventPosition } from "@quorate/core";
+import {
+  type ClusterEvent,
+  EVENT_SEVERITIES,
+  SINKS_DOCUMENT,
+  type WallMs,
+  eventPosition,
+} from "@quorate/core";
 import type { Alarm } from "./delivery-problem-events.ts";
 import { subjectOf } from "./event-subject.ts";
 import { ASK_AGAIN_MS, GRACE_MS, READING_MS } from "./held-events.ts";
-import { comparePositions, positionFrom } from "./outbox-position.ts";
+import { type Position, comparePositions, positionFrom, positionOf } from "./outbox-position.ts";
 import type { Route } from "./routing.ts";
 
 /** The failures that the cluster retries, each with the events that end it. */
@@ -53,6 +59,8 @@ const QUOTE_LENGTH_MAX = 1_000;
 interface Failure {
   /** The event that the recipient has got. */
   readonly first: ClusterEvent;
+  /** The highest severity that the recipient has got for each failed operation, as a rank. */
+  readonly told: Map<string, number>;
   last: ClusterEvent;
   /** The event that has ended the failure, unless it has returned since. */
   end: ClusterEvent | null;
@@ -69,19 +77,28 @@ export class RepeatedFailures {
   readonly #open = new Map<string, Failure>();
   /** The failures that have repeats, and may need a summary. */
   readonly #repeated = new Set<Failure>();
+  /** The recipient may not have existed up to this position, or may have had other filters. */
+  #changedAt: Position;
+
+  constructor(addedAt: Position) {
+    this.#changedAt = addedAt;
+  }
 
   /**
    * Processes an event that the recipient would get. Returns the event to deliver, or null if it is
    * held back. `mayHold` is false while a notifier that sends no such summaries may take over.
    */
   filter(event: ClusterEvent, nowMs: WallMs, mayHold: boolean): ClusterEvent | null {
+    this.#noteChange(event);
     if (isFailureSummary(event)) return this.#onSummary(withResource(event));
     if (event.type === "fencing.started") return mayHold && this.#isRetry(event) ? null : event;
     if (!ENDS.has(event.type))
       return this.#endedBy(event).reduce((told, one) => this.#close(one, told), event);
     const key = keyOf(event.type, event);
     const failure = this.#open.get(key);
-    if (failure !== undefined && mayHold && isRepeat(failure, event) && !isWorse(failure, event)) {
+    const isKnown =
+      failure !== undefined && isRepeat(failure, event) && this.#wasTold(failure, event);
+    if (isKnown && mayHold && rankOf(event) <= (failure.told.get(taskOf(event)) ?? -1)) {
       if (failure.repeats === failure.reported) failure.unreportedAtMs = event.atMs;
       failure.repeats += 1;
       failure.last = event;
@@ -91,12 +108,13 @@ export class RepeatedFailures {
       return null;
     }
     const told = failure === undefined ? event : this.#close(failure, event);
-    this.#begin(key, event);
+    this.#begin(key, event, isKnown ? failure.told : new Map());
     return told;
   }
 
   /** Processes an event that the recipient does not get. It may end or renew a failure all the same. */
   observe(event: ClusterEvent, nowMs: WallMs): void {
+    this.#noteChange(event);
     const renewed = ENDS.has(event.type) ? this.#open.get(keyOf(event.type, event)) : undefined;
     if (renewed !== undefined && isRepeat(renewed, event)) renewed.end = null;
     for (const failure of this.#endedBy(event)) {
@@ -131,14 +149,28 @@ export class RepeatedFailures {
     return Number.isFinite(nextMs) ? nextMs : null;
   }
 
-  #begin(key: string, event: ClusterEvent): void {
+  #noteChange(event: ClusterEvent): void {
+    if (event.type !== "cluster.document-changed" || event.data["document"] !== SINKS_DOCUMENT)
+      return;
+    if (comparePositions(event, this.#changedAt) > 0) this.#changedAt = positionOf(event);
+  }
+
+  /** False for the first repeat after a change of the recipients. */
+  #wasTold({ first }: Failure, repeat: ClusterEvent): boolean {
+    const isAfterChange = (event: ClusterEvent): boolean =>
+      comparePositions(event, this.#changedAt) > 0;
+    return isAfterChange(first) || !isAfterChange(repeat);
+  }
+
+  #begin(key: string, event: ClusterEvent, told: Failure["told"]): void {
     if (this.#open.size >= OPEN_MAX) {
       const spare = this.#open.values().find(({ repeats, reported }) => repeats === reported);
       if (spare === undefined) return;
       this.#forget(spare);
     }
     const counts = { repeats: 0, reported: 0, unreportedAtMs: 0, notBeforeMs: 0 };
-    this.#open.set(key, { first: event, last: event, end: null, ...counts });
+    told.set(taskOf(event), rankOf(event));
+    this.#open.set(key, { first: event, told, last: event, end: null, ...counts });
   }
 
   /** Returns `event` with the count of the failure's repeats, which then needs no summary. */
@@ -205,11 +237,13 @@ function isRepeat({ last, end }: Failure, { atMs }: ClusterEvent): boolean {
   return Math.abs(atMs - last.atMs) < REPEAT_MS;
 }
 
-/** A failed stop is worse than other failures, because it fences the node or blocks the resource. */
-function isWorse({ first }: Failure, event: ClusterEvent): boolean {
-  const rise = EVENT_SEVERITIES.indexOf(event.severity) - EVENT_SEVERITIES.indexOf(first.severity);
-  if (rise !== 0) return rise > 0;
-  return event.data["task"] === "stop" && first.data["task"] !== "stop";
+/** The operation of a resource that failed. Other failures have none. */
+function taskOf({ data }: ClusterEvent): string {
+  return data["task"] ?? "";
+}
+
+function rankOf({ severity }: ClusterEvent): number {
+  return EVENT_SEVERITIES.indexOf(severity);
 }
 
 function dueAtMs({ last, end, repeats, reported, unreportedAtMs }: Failure): WallMs | null {

@@ -6,6 +6,7 @@
  */
 import type { MonotonicMs } from "@quorate/core";
 import { type CommitEffect, Cursor } from "./cursor.ts";
+import type { Share } from "./delivery-share.ts";
 import type { KeptCursor } from "./start-position.ts";
 import { BEGINNING, type Position, comparePositions } from "./outbox-position.ts";
 import type { Recipient } from "./recipient.ts";
@@ -32,10 +33,11 @@ export class DerivedCursors {
     readonly routes: readonly Route[];
     readonly recipients: ReadonlyMap<string, Recipient>;
     readonly cursors: readonly KeptCursor[];
+    readonly share: Share;
     readonly intervalMs: number;
     readonly nowMs: MonotonicMs;
   }) {
-    const { routes, recipients, cursors, intervalMs, nowMs } = options;
+    const { routes, recipients, cursors, share, intervalMs, nowMs } = options;
     const recipientsOf = (isMeant: (route: Route) => boolean): readonly Recipient[] =>
       routes.filter(isMeant).flatMap(({ name }) => recipients.get(name) ?? []);
     for (const name of new Set(routes.flatMap(({ sink }) => sink ?? []))) {
@@ -49,6 +51,8 @@ export class DerivedCursors {
     for (const { recipient: name, position } of cursors) {
       if (routes.some((route) => route.name === name || route.sink === name)) continue;
       const isHeir = ({ alias }: Route): boolean => alias === name;
+      // A node that has only taken over a sink may lack a sink that the default node has
+      if (!share.isDefault && !routes.some(isHeir)) continue;
       const others = routes.some(isHeir) ? recipientsOf(isHeir) : [...recipients.values()];
       const times = { intervalMs: REMOVED_AFTER_MS, fromMs: nowMs + REMOVED_AFTER_MS };
       const cursor = new Cursor({ name, position, ...times });

@@ -40,3 +40,12 @@ export function bySink(reports: readonly SinkReach[]): readonly SinkReach[] {
     return { sink, isReached, unreachedMs, failing: parts.flatMap(({ failing }) => failing) };
   });
 }
+
+/** Adds an empty report for each other sink, because a sink without a report counts as removed. */
+export function withIdleSinks(
+  reports: readonly SinkReach[],
+  routes: readonly Route[],
+): readonly SinkReach[] {
+  const idle = { isReached: false, unreachedMs: 0, failing: [] };
+  return bySink([...reports, ...routes.map(({ name, sink = name }) => ({ sink, ...idle }))]);
+}

@@ -5,6 +5,8 @@ import type { Route } from "./routing.ts";
 export interface KeptCursor {
   readonly recipient: string;
   readonly position: Position;
+  /** Set if the recipient was just added, and has got none of the events up to the position. */
+  readonly isNew?: true;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** The delivery to a recipient moves to a node that reaches it, whichever node is the DC. */
 import { HANDOVER_LEVEL } from "@quorate/core";
+import { transientAttribute } from "@quorate/replica";
 import { expect, test } from "vitest";
 import { World } from "./world.ts";
 
@@ -20,7 +21,8 @@ function cluster(foundingLevel?: number) {
     nodes,
     dc,
     others: nodes.filter((node) => node !== dc),
-    cut: ({ name }: { readonly name: string }) => recipients.cut.add(`${name} mail`),
+    cut: ({ name }: { readonly name: string }, sink = "mail") =>
+      recipients.cut.add(`${name} ${sink}`),
     /** Raises an event that both recipients get. */
     raise: (message: string): void => {
       const requestId = `alarm-${world.nextNumber()}`;
@@ -32,6 +34,12 @@ function cluster(foundingLevel?: number) {
       recipients.received
         .filter(({ sink, atMs, event }) => sink === name && atMs >= startMs && event.type === type)
         .map(({ event }) => event.message),
+    /** The committed marks of all nodes. */
+    marks: () =>
+      nodes.flatMap(({ name }) => {
+        const text = transientAttribute(dc.engine!.replica.cib, name, "#unreached");
+        return JSON.parse(text ?? "[]") as unknown[];
+      }),
     problems: () => dc.reachableEngine?.tasks?.problems.problems.map(({ kind }) => kind),
   };
 }
@@ -91,4 +99,43 @@ test("a recipient that is down is a condition, and the nodes take slow turns unt
   expect(received("mail")).toEqual(["first"]);
   expect(received("everything", "notifier.delivery-recovered")).toHaveLength(1);
   expect(problems()).toEqual([]);
+});
+
+test("after an outage of the recipient, every node gets a short turn again", () => {
+  const { recipients, run, nodes, cut, raise, received, marks } = cluster();
+  for (const node of nodes) cut(node);
+  raise("first");
+  run(30_000);
+  recipients.cut.clear();
+  run(15_000);
+  const kept = marks();
+  const [, , last] = recipients.senders.get("mail")!;
+  for (const node of nodes) if (node.name !== last) cut(node);
+  raise("second");
+  run(20_000);
+  expect(received("mail")).toEqual(["first", "second"]);
+  expect(kept).toMatchObject([{ sink: "mail", turn: 0 }]);
+});
+
+test("the marks of a removed sink are dropped", () => {
+  const { run, dc, marks } = cluster();
+  const { handover } = dc.reachableEngine!.tasks!;
+  handover.onReport([{ sink: "removed", isReached: false, unreachedMs: 3_000, failing: [] }]);
+  expect(dc.reachableEngine!.tasks!.attributes.get(dc.name, "#unreached")).toContain("removed");
+  run(4_000);
+  expect([marks(), handover.deliverers]).toEqual([[], {}]);
+});
+
+test("a node with a sink of its own hands over the other sinks, but not that one", () => {
+  const { run, nodes, dc, cut, raise, received, problems, marks } = cluster();
+  for (const node of nodes)
+    node.reachableEngine!.tasks!.recipients.onOwnSinks(node === dc ? ["everything"] : []);
+  run(60_000);
+  expect(problems()).toContain("recipients");
+  cut(dc);
+  cut(dc, "everything");
+  raise("first");
+  run(10_000);
+  expect([received("mail"), received("everything")]).toEqual([["first"], []]);
+  expect(marks()).toMatchObject([{ sink: "mail" }]);
 });

@@ -6,9 +6,11 @@ import { type AlarmStatus, type SinkReach, reasonOf } from "@quorate/core";
 import {
   AlarmPoller,
   AlarmSender,
+  type Route,
   SILENCES_DOCUMENT,
   type Silence,
   parseSilences,
+  withIdleSinks,
 } from "@quorate/notifier";
 import { type Clock, type Logger, systemTimers } from "@quorate/runtime";
 import type { ClusterClient } from "./cluster/cluster-client.ts";
@@ -43,10 +45,11 @@ export class DirectAlarms {
     this.#options = options;
     this.#recipients = registry.all();
     const timers = systemTimers(clock);
+    const routes = (): readonly Route[] => this.#recipients.map(({ route }) => route);
     const sender = new AlarmSender(node, {
       timers,
       log,
-      routes: () => this.#recipients.map(({ route }) => route),
+      routes,
       silences: () => this.#silences,
       deliver: (name, delivery, onOutcome) => {
         const sink = this.#recipients.find(({ route }) => route.name === name)?.sink;
@@ -56,7 +59,10 @@ export class DirectAlarms {
     this.#poller = new AlarmPoller(node, {
       timers,
       poll(uptimeMs, onAnswer) {
-        const reports = reach().map((one) => ({ ...one, failing: [...one.failing] }));
+        const reports = withIdleSinks(reach(), routes()).map((one) => ({
+          ...one,
+          failing: [...one.failing],
+        }));
         cluster
           .pollAlarms({ uptimeMs, sinks, reach: reports })
           .then(onAnswer, () => onAnswer(null));

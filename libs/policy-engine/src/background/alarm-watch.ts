@@ -241,10 +241,10 @@ export class AlarmWatch {
   }
 }
 
-/** Returns the members that report none of the problems. By default, they can alert everyone. */
+/** Returns the members that report none of the problems. By default, their notifier works. */
 export function fitNotifiers(
   replica: Replica,
-  faults: readonly string[] = ALL_FAULTS,
+  faults: readonly string[] = [NOTIFIER_PROBLEM],
 ): readonly NodeName[] {
   const problems = ownProblems(replica).filter(({ kind }) => faults.includes(kind));
   const members = replica.view.members.map(({ node }) => node);

@@ -4,7 +4,7 @@
  */
 import { type NodeName, SINKS_DOCUMENT, parseSharedSinks } from "@quorate/core";
 import { type Finding, finding } from "@quorate/health";
-import { transientAttribute } from "@quorate/replica";
+import { type Replica, transientAttribute } from "@quorate/replica";
 import { OWN_SINKS, ownProblems } from "../problems/store-problems-in-attributes.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import type { TaskContext } from "./task-context.ts";
@@ -41,7 +41,7 @@ export class RecipientCoverage {
     for (const node of this.#names.keys()) if (!nodes.has(node)) this.#names.delete(node);
     for (const [node, { condition }] of nodes) {
       if (condition !== "member") continue;
-      this.#names.set(node, transientAttribute(cib, node, OWN_SINKS)?.split(" ") ?? []);
+      this.#names.set(node, ownSinks(cib, node));
     }
     if (this.#own === null || nodes.get(self)?.condition !== "member") return;
     this.#names.set(self, this.#own);
@@ -79,8 +79,24 @@ export class RecipientCoverage {
       }))
       .filter(({ missingOn }) => missingOn.length > 0);
     if (missing.length === 0) return [];
-    const text = this.#context.engine.replica.documents.get(SINKS_DOCUMENT)?.text ?? null;
-    const shared = new Set(parseSharedSinks(text)?.map(({ settings }) => settings.name));
+    const shared = sharedSinks(this.#context.engine.replica);
     return missing.filter(({ name }) => !shared.has(name));
   }
+}
+
+/** Returns the members that lack a sink of another member's quorate.yaml. */
+export function membersWithout(replica: Replica, sink: string): readonly NodeName[] {
+  const members = replica.view.members.map(({ node }) => node);
+  const lacking = members.filter((node) => !ownSinks(replica.cib, node).includes(sink));
+  // A sink that is in no file comes from the cluster: a recipient, an alert agent or the archive
+  return lacking.length === members.length || sharedSinks(replica).has(sink) ? [] : lacking;
+}
+
+function ownSinks(cib: Replica["cib"], node: NodeName): readonly string[] {
+  return transientAttribute(cib, node, OWN_SINKS)?.split(" ") ?? [];
+}
+
+function sharedSinks({ documents }: Replica): ReadonlySet<string> {
+  const text = documents.get(SINKS_DOCUMENT)?.text ?? null;
+  return new Set(parseSharedSinks(text)?.map(({ settings }) => settings.name));
 }

@@ -24,7 +24,7 @@ export const OWN_PROBLEMS = "#problems";
 export const ANNOUNCED_PROBLEMS = "#problems-told";
 /** The attribute that lists the names of the sinks in the node's quorate.yaml. */
 export const OWN_SINKS = "#sinks";
-/** The attribute that lists the sinks that the node's notifier could not reach. */
+/** The attribute that lists the sinks that the node's notifier could not reach, or took over. */
 export const UNREACHED_SINKS = "#unreached";
 
 const PROBLEMS_MAX = 50;

@@ -18,6 +18,7 @@ import {
   createDeliveryCore,
   positionOf,
   reportRecipients,
+  withIdleSinks,
 } from "@quorate/notifier";
 import { SINKS } from "../checks/event-delivery.ts";
 import type { EngineCalls, Machine } from "../machine.ts";
@@ -86,7 +87,8 @@ export class Notifier {
     new AlarmPoller(name, {
       timers,
       poll: (uptimeMs, onAnswer) => {
-        this.#node.reachableEngine?.tasks?.handover.onReport(core.reach(timers.nowMs()));
+        const reports = withIdleSinks(core.reach(timers.nowMs()), SINKS);
+        this.#node.reachableEngine?.tasks?.handover.onReport(reports);
         this.#pollAlarms(uptimeMs, onAnswer);
       },
       isUrgent: () => core.reach(timers.nowMs()).some(({ unreachedMs }) => unreachedMs > 0),

@@ -18,9 +18,10 @@ test("reuses a starting position that could not be committed, even if other curs
   };
   const given = { routes: [{ name: "hook" }, { name: "ops" }], outbox, positions, end: end.signal };
   const first = await startPositions(given);
-  expect(first).toContainEqual({ recipient: "ops", position: at(4) });
+  const ops = { recipient: "ops", position: at(4), isNew: true };
+  expect(first).toEqual([{ recipient: "hook", position: at(4) }, ops]);
   others = 9;
-  expect(await startPositions(given)).toContainEqual({ recipient: "ops", position: at(4) });
+  expect(await startPositions(given)).toContainEqual(ops);
   expect(tries).toBe(1);
   end.abort();
 });

@@ -50,10 +50,15 @@ export async function startPositions({
     starts.get(route.name) ??
     (isKept(route.name) ? null : positions.get(route.name)) ??
     startPosition(route, kept);
+  const isNew = (name: string): boolean => starts.has(name) || !isKept(name);
   const own = new Set(routes.map(({ name }) => name));
   return [
     ...kept.filter(({ recipient }) => !own.has(recipient)),
-    ...routes.map((route) => ({ recipient: route.name, position: positionFor(route) })),
+    ...routes.map((route) => ({
+      recipient: route.name,
+      position: positionFor(route),
+      ...(isNew(route.name) && { isNew: true as const }),
+    })),
   ];
 
   /**
