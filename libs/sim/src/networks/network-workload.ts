@@ -1,6 +1,7 @@
 /** Connects the agents, clients, script and judges of a network site to a simulated cluster. */
 import { type NodeName, assert } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
+import { lastFailureOf, resourceHistory } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import { Violation } from "../checks/violation.ts";
 import type { AgentWork } from "../daemons/agents.ts";
@@ -102,9 +103,16 @@ export class NetworkWorkload implements Workload {
   /** Returns the first trace that a network fault has left in the cluster's status, or null. */
   get leftover(): string | null {
     const parts = new Set(this.#site.services.flatMap(partsOf));
-    const [cleanup] = leftoverFailures(leaderOf(this.#world)!.engine!.replica, parts);
-    if (cleanup === undefined) return null;
-    const [, part, node] = cleanup.split(" ");
+    const { replica } = leaderOf(this.#world)!.engine!;
+    // The restart of an executor fails the operation that it interrupts, whatever the networks do
+    const isOfRestart = ([, id, name]: readonly string[]): boolean => {
+      const history = resourceHistory(replica.cib, name!, id!);
+      const reason = history && lastFailureOf(history)?.attributes["exit-reason"];
+      return reason?.startsWith("the executor exited") === true;
+    };
+    const failures = leftoverFailures(replica, parts).map((line) => line.split(" "));
+    const [, part, node] = failures.find((words) => !isOfRestart(words)) ?? [];
+    if (part === undefined) return null;
     return `the networks are back, but a failure of ${part} on ${node} still needs a cleanup`;
   }
 

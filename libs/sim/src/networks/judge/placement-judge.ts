@@ -35,6 +35,10 @@ export class PlacementJudge {
   readonly #damaged = new Set<string>();
   /** When the service was last complete and undamaged. */
   #upAtMs = 0;
+  #anchor: { readonly node: NodeName | null; readonly sinceMs: number } = {
+    node: null,
+    sinceMs: 0,
+  };
   #hostSinceMs = 0;
   /** When the administrator last had a request open. */
   #requestedAtMs = Number.NEGATIVE_INFINITY;
@@ -145,6 +149,11 @@ export class PlacementJudge {
     const [history, service] = [this.#history, this.#service];
     const [anchor = node] = this.#places.values();
     const pair = this.#pair(anchor, node);
+    const [placed = null] = this.#places.values();
+    // A primary that has just arrived is part of a move in progress
+    if (placed !== null && placed !== this.#anchor.node)
+      this.#anchor = { node: placed, sinceMs: history.nowMs };
+    if (placed === node && history.nowMs - this.#anchor.sinceMs < MARGIN_MS) return;
     // The parts that still run move only after the grace
     const canRun: Test = (moment) =>
       isEligible(moment, service, node) &&
