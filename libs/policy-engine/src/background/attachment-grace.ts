@@ -4,7 +4,7 @@
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import { SILENCE_MS } from "../io/network-ports.ts";
-import { RANK, type Segment } from "../resource-state/attachment.ts";
+import { RANK, type Rank, type Segment } from "../resource-state/attachment.ts";
 
 /** The ports of a switch return one by one. */
 const COMMON_OUTAGE_GRACE_MS = 60_000;
@@ -14,65 +14,80 @@ const FLAPS = { count: 3, withinMs: 120_000 };
 /** The timers of one network. */
 export class AttachmentGrace {
   readonly #node: NodeName;
-  /** When each node's present outage was first seen. */
-  readonly #outageSinceMs = new Map<NodeName, MonotonicMs>();
+  /** The times without any link, and the times without the router, which include those. */
+  readonly #detached: Outages;
+  readonly #unrouted: Outages;
   readonly #betterSinceMs = new Map<NodeName, MonotonicMs>();
-  /** The ends of this node's last outages, oldest first. */
-  #returnsMs: readonly MonotonicMs[] = [];
-  #loss = 0;
-  #isSecondBest = false;
-  #isReturning = false;
+  #ranks: ReadonlyMap<NodeName, Rank> = new Map();
 
   constructor(node: NodeName) {
     this.#node = node;
+    this.#detached = new Outages(node);
+    this.#unrouted = new Outages(node);
   }
 
   /** Call after every change. Without quorum the other nodes' reports may be outdated. */
   update(segment: Segment, hasQuorum: boolean, nowMs: MonotonicMs): void {
-    for (const node of new Set([...segment.ranks.keys(), ...this.#outageSinceMs.keys()])) {
-      if (lossOf(segment, node) === 0) this.#outageSinceMs.delete(node);
-      else if (!this.#outageSinceMs.has(node)) this.#outageSinceMs.set(node, nowMs);
-    }
-    const loss = lossOf(segment, this.#node);
-    if (loss < this.#loss) {
-      // One return may have two steps, which are no flapping
-      const earlier = this.#isReturning ? this.#returnsMs.slice(0, -1) : this.#returnsMs;
-      this.#returnsMs = [...earlier, nowMs].slice(-FLAPS.count);
-    }
-    if (loss !== this.#loss) this.#isReturning = loss < this.#loss;
-    this.#loss = loss;
-    const own = hasQuorum ? (segment.ranks.get(this.#node) ?? RANK.detached) : RANK.detached;
-    this.#isSecondBest = segment.ranks.values().some((rank) => rank > own);
-    for (const node of new Set([...segment.ranks.keys(), ...this.#betterSinceMs.keys()])) {
-      if ((segment.ranks.get(node) ?? own) >= own) this.#betterSinceMs.delete(node);
+    const { ranks } = segment;
+    const detached = [...ranks.keys()].filter((node) => ranks.get(node) === RANK.detached);
+    this.#ranks = ranks;
+    this.#detached.update(detached, nowMs);
+    this.#unrouted.update([...detached, ...nodesWithoutRouter(segment)], nowMs);
+    const own = hasQuorum ? (ranks.get(this.#node) ?? RANK.detached) : RANK.detached;
+    for (const node of new Set([...ranks.keys(), ...this.#betterSinceMs.keys()])) {
+      if ((ranks.get(node) ?? own) >= own) this.#betterSinceMs.delete(node);
       else if (!this.#betterSinceMs.has(node)) this.#betterSinceMs.set(node, nowMs);
     }
   }
 
   /** Returns when the grace period of each node that is worse than this one ends. */
   endsMs(graceMs: number): ReadonlyMap<NodeName, MonotonicMs> {
-    const lastReturnMs = this.#returnsMs.at(-1) ?? Number.NEGATIVE_INFINITY;
-    const flaps =
-      this.#returnsMs.length === FLAPS.count && lastReturnMs - this.#returnsMs[0]! < FLAPS.withinMs;
+    const own = this.#ranks.get(this.#node) ?? RANK.detached;
     // The best node must report first, or the service would move twice
-    const lagMs = this.#isSecondBest ? SILENCE_MS : 0;
+    const lagMs = this.#ranks.values().some((rank) => rank > own) ? SILENCE_MS : 0;
     return new Map(
       this.#betterSinceMs.entries().map(([node, sinceMs]) => {
-        // The report of a node that had no quorum arrives only after the return
-        const wasCommon = (this.#outageSinceMs.get(node) ?? sinceMs) <= lastReturnMs + SILENCE_MS;
-        const steadyMs = wasCommon || flaps ? lastReturnMs + COMMON_OUTAGE_GRACE_MS : sinceMs;
-        return [node, Math.max(sinceMs + graceMs, steadyMs) + lagMs];
+        const outages =
+          this.#ranks.get(node) === RANK.withoutRouter ? this.#unrouted : this.#detached;
+        return [node, Math.max(sinceMs + graceMs, outages.steadyAtMs(node)) + lagMs];
       }),
     );
   }
 }
 
-/**
- * Returns 2 for a detached node, and 1 for one without its router. That counts even while no node
- * reaches the router, since its return may be staggered too.
- */
-function lossOf({ ranks, reports, answered }: Segment, node: NodeName): number {
-  const report = reports.get(node);
-  if (ranks.get(node) === RANK.detached) return 2;
-  return Number(report?.state === "peers" && report.hasRouter && answered === "router");
+/** Follows one kind of outage on all nodes. */
+class Outages {
+  readonly #node: NodeName;
+  /** When each node's present outage was first seen. */
+  #sinceMs: ReadonlyMap<NodeName, MonotonicMs> = new Map();
+  /** The ends of this node's last outages, oldest first. */
+  #returnsMs: readonly MonotonicMs[] = [];
+
+  constructor(node: NodeName) {
+    this.#node = node;
+  }
+
+  update(affected: readonly NodeName[], nowMs: MonotonicMs): void {
+    if (this.#sinceMs.has(this.#node) && !affected.includes(this.#node))
+      this.#returnsMs = [...this.#returnsMs, nowMs].slice(-FLAPS.count);
+    this.#sinceMs = new Map(affected.map((node) => [node, this.#sinceMs.get(node) ?? nowMs]));
+  }
+
+  /** Returns the time before which this node's own outages keep it from replacing `other`. */
+  steadyAtMs(other: NodeName): MonotonicMs {
+    const lastMs = this.#returnsMs.at(-1) ?? Number.NEGATIVE_INFINITY;
+    const flaps =
+      this.#returnsMs.length === FLAPS.count && lastMs - this.#returnsMs[0]! < FLAPS.withinMs;
+    // The report of a node that had no quorum arrives only after the return
+    const wasCommon = (this.#sinceMs.get(other) ?? Infinity) <= lastMs + SILENCE_MS;
+    return wasCommon || flaps ? lastMs + COMMON_OUTAGE_GRACE_MS : Number.NEGATIVE_INFINITY;
+  }
+}
+
+/** A silent router counts even while no node reaches it, since its return may be staggered too. */
+function nodesWithoutRouter({ reports, answered }: Segment): readonly NodeName[] {
+  if (answered !== "router") return [];
+  return [...reports].flatMap(([node, one]) =>
+    one?.state === "peers" && one.hasRouter ? node : [],
+  );
 }

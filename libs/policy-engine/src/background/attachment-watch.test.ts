@@ -372,6 +372,17 @@ describe("a common outage", () => {
     expect(where()).toBe("n2");
   });
 
+  test("of the router alone does not slow the move after a pulled cable", () => {
+    const { plug, run, state, where } = site();
+    state.isRouterUp = false;
+    run(5);
+    plug("pulled", "n1");
+    run(1);
+    state.isRouterUp = true;
+    run(3);
+    expect(where()).toBe("n2");
+  });
+
   test("of the router is a warning, and moves nothing", () => {
     const { run, health, state } = site();
     state.isRouterUp = false;
