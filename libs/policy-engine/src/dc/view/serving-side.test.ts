@@ -36,11 +36,12 @@ test.each([
   { name: "one of two idle sides", own: "dlm", other: "dlm bmc", yields: false },
   { name: "an idle side with its router", own: "", other: "web", state: "router", yields: false },
   { name: "an idle side without it", own: "", other: "web", state: "silent", yields: true },
-])("$name yields: $yields", ({ own, other, state, yields }) => {
+  { name: "a detached side's rival", own: "", other: "web", theirs: "no-carrier", yields: false },
+])("$name yields: $yields", ({ own, other, state, theirs = "router", yields }) => {
   const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
     <crm_config/><nodes><node id="a" uname="a"/><node id="b" uname="b"/></nodes><resources/>
     <constraints/></configuration>
-    <status>${nodeState("a", own, state)}${nodeState("b", other, "router")}</status></cib>`);
+    <status>${nodeState("a", own, state)}${nodeState("b", other, theirs)}</status></cib>`);
   if (!parsed.ok) throw new Error("the document is invalid");
   expect(servesOnlyOtherSide(parsed.value.cib, { own: ["a"], other: ["b"] })).toBe(yields);
 });

@@ -5,7 +5,7 @@
 import { type Cib, attribute } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import { configuredId, historyOf, isActive, isPromotedOn, nodeState } from "@quorate/replica";
-import { attachmentReport } from "../../node-state/attachment-report.ts";
+import { type NetworkReport, attachmentReport } from "../../node-state/attachment-report.ts";
 
 export interface Sides {
   readonly own: readonly NodeName[];
@@ -14,13 +14,15 @@ export interface Sides {
 
 /**
  * True if only the other side serves. A side whose router still answers keeps its claim, because
- * the other side might otherwise fence the only nodes that clients can reach.
+ * the other side might otherwise fence the only nodes that clients can reach. A node that has
+ * reported a lost carrier does not count as serving.
  */
 export function servesOnlyOtherSide(cib: Cib, { own, other }: Sides): boolean {
-  const reachesRouter = (node: NodeName): boolean =>
-    attachmentReport(cib, node).networks?.some(({ state }) => state === "router") === true;
-  if (own.some(reachesRouter)) return false;
-  const [ownRoles, otherRoles] = [rolesOn(cib, own), rolesOn(cib, other)];
+  const reports = (node: NodeName, wanted: NetworkReport["state"]): boolean =>
+    attachmentReport(cib, node).networks?.some(({ state }) => state === wanted) === true;
+  if (own.some((node) => reports(node, "router"))) return false;
+  const attached = other.filter((node) => !reports(node, "no-carrier"));
+  const [ownRoles, otherRoles] = [rolesOn(cib, own), rolesOn(cib, attached)];
   return ownRoles.isSubsetOf(otherRoles) && ownRoles.size < otherRoles.size;
 }
 
