@@ -726,3 +726,17 @@ test("a link that flaps within the grace period moves nothing, but is a warning"
   });
   expect(problems.at(-1)).toMatchObject([{ kind: "detached", node: "n1", isFlapping: true }]);
 });
+
+test.each([
+  { hasRouter: true, want: [true, true] },
+  { hasRouter: false, want: [false, true] },
+])("with routers ($hasRouter), one and two lost carriers count: $want", ({ hasRouter, want }) => {
+  const resources = group(VIP, address("san", "10.2.0.100"));
+  const { plug, run, watches } = site({ nodes: ["n1", "n2"], hasRouter, resources });
+  const counts = ["2", "1"].map((net) => {
+    plug("pulled", "n1", net);
+    run(0.5);
+    return watches.get("n1")!.hasLostCarrier;
+  });
+  expect(counts).toEqual(want);
+});

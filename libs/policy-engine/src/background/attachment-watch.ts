@@ -203,17 +203,18 @@ export class AttachmentWatch {
 }
 
 /**
- * If any network of the clients has a router, the others do not count: they may be a direct cable,
- * whose carrier ends with the peer's power.
+ * A network without a router may be a direct cable, whose carrier ends with the peer's power. Such
+ * networks count only if there is no other, and all of them are lost.
  */
 function lacksCarrier(attachments: Attachments, node: NodeName): boolean {
   const known = attachments.segments.filter(({ answered }) => answered !== null);
   const routed = known.filter(({ answered }) => answered === "router");
-  return (routed.length > 0 ? routed : known).some(({ reports, addresses }) => {
+  const isLost = ({ reports, addresses }: Segment): boolean => {
     const { state } = reports.get(node) ?? {};
     const isDetached = (one: FloatingAddress): boolean => attachments.rankOf(one, node) !== null;
     return state === "no-carrier" || (state === "absent" && addresses.some(isDetached));
-  });
+  };
+  return routed.length > 0 ? routed.some(isLost) : known.length > 0 && known.every(isLost);
 }
 
 /** Updates the addresses that must not return by themselves, and the moves that cannot undo that. */
