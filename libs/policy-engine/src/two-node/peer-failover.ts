@@ -16,7 +16,7 @@ import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { LogPosition } from "@quorate/raft";
 import { type Command, hasFenceIntent } from "@quorate/replica";
 import { membersOf } from "../consensus/member-identity.ts";
-import type { TargetStatus } from "../dc/fencing/fence-operation.ts";
+import type { Blackout, TargetStatus } from "../dc/fencing/fence-operation.ts";
 import { hasOtherMachine, withoutDevicesByName } from "../dc/fencing/other-machine.ts";
 import { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import type { DecisionInBrief } from "../io/effects.ts";
@@ -73,6 +73,11 @@ interface Wait {
   overdue: Pick<Loss, "atMs" | "silentMs"> | null;
   /** True if this node had no carrier while the peer was silent. Final once `overdue` is set. */
   hasLostCarrier: boolean;
+  /**
+   * The earliest time that membership has given for the silent peer's last heartbeat, or infinity.
+   * The record omits the silence before this process began, and during its pauses.
+   */
+  heardAtMs: MonotonicMs;
 }
 
 export interface PeerFailoverProgress {
@@ -205,12 +210,15 @@ export class PeerFailover {
       return;
     }
     if (this.#wait?.record.episode !== record.episode) {
-      this.#wait = { record, delay: new RaceDelay(), overdue: null, hasLostCarrier: false };
+      const unseen = { overdue: null, hasLostCarrier: false, heardAtMs: Infinity };
+      this.#wait = { record, delay: new RaceDelay(), ...unseen };
       this.#wait.delay.postponeRace(liveness.nowMs);
     }
     const wait = this.#wait;
     wait.record = record;
     const silentMs = record.symptom === "silent" ? record.silentMs : null;
+    wait.heardAtMs =
+      silentMs === null ? Infinity : Math.min(wait.heardAtMs, this.#lastHeartbeatMs(record.node));
     if (silentMs !== null && wait.overdue === null)
       wait.hasLostCarrier ||= observations.carrier.hasLostCarrier;
     if (record.leftMs === 0) wait.overdue ??= { atMs: wallMs, silentMs };
@@ -242,14 +250,17 @@ export class PeerFailover {
     return this.mayAct() && this.#tacticsFor(peer).plan.length > 0;
   }
 
-  #countDown({ record: { node: peer }, delay, hasLostCarrier }: Wait, time: Time): void {
+  #countDown(wait: Wait, time: Time): void {
+    const { delay, hasLostCarrier } = wait;
+    const peer = wait.record.node;
     const { nowMs } = time;
     const { config, liveness, out } = this.#context;
     const devices = this.#devices;
     const { plan, races, allowances, hasIntent } = this.#tacticsFor(peer);
     const { deadTimeMs } = config;
     const hasOneDeadline = allowances.length <= 1;
-    const contest: Contest = { races, hasOneDeadline, hasLostCarrier, deadTimeMs };
+    const missedMs = Math.max(0, nowMs - wait.heardAtMs - wait.record.silentMs);
+    const contest: Contest = { races, hasOneDeadline, missedMs, hasLostCarrier, deadTimeMs };
     liveness.setPeerAllowances({ allowances, takes: mustYield(contest) ? "latest" : "earliest" });
     const heldMs = liveness.drillTimer.leftMs(this.#logEnd.state.drills.current, peer, nowMs);
     if (heldMs > 0) {
@@ -277,8 +288,11 @@ export class PeerFailover {
     this.#suspect = suspect;
     this.#noteOutage(peer, isRacing ? devices.failure : null);
     const isDue = leftMs === 0 && (!yields || devices.isCurrent(nowMs));
-    if (isDue && liveness.isCondemned(peer) && this.#order.isOrderedFor(this.#logEnd.state.cib))
-      return this.#fence(suspect, mustYield(contest) || isLate ? devices.usableLevels : plan, time);
+    if (isDue && liveness.isCondemned(peer) && this.#order.isOrderedFor(this.#logEnd.state.cib)) {
+      const levels = mustYield(contest) || isLate ? devices.usableLevels : plan;
+      const blackout = yields ? delay.blackout(turn, liveness.nowMs, nowMs) : null;
+      return this.#fence(suspect, levels, blackout, time);
+    }
     if (record.symptom !== "silent" && !isRacing) return;
     const replica = this.#logEnd.state;
     const round = { suspect, yields, isLate, replica, authority: this.#authority };
@@ -298,7 +312,12 @@ export class PeerFailover {
     this.#outage = outage;
   }
 
-  #fence(suspect: Suspect, plan: readonly FenceLevel[], time: Time): void {
+  #fence(
+    suspect: Suspect,
+    plan: readonly FenceLevel[],
+    blackout: Blackout | null,
+    time: Time,
+  ): void {
     const { config, out } = this.#context;
     const { node, session } = config;
     // Raft has yet to process the peer's latest entries, which may make this node ineligible
@@ -314,7 +333,7 @@ export class PeerFailover {
     out.log("warn", "fencing the peer in order to continue alone", { node: target, reason });
     // An entry appended from now on could reach the peer's next boot without the peer failover
     out.raft({ kind: "stepDown" });
-    const known = { replica: this.#logEnd.state, heartbeats: this.#heartbeats, hasPower };
+    const known = { replica: this.#logEnd.state, heartbeats: this.#heartbeats, hasPower, blackout };
     const options = { node, target, fenceId, reason, plan, authority: this.#authority, out };
     const fencing = new PeerFencing({ ...options, ...known }, time);
     const heardBootId = this.#seen(target)?.bootId ?? null;
@@ -380,6 +399,12 @@ export class PeerFailover {
 
   #seen(peer: NodeName): PeerReport | undefined {
     return this.#context.observations.report?.peers.find(({ node }) => node === peer);
+  }
+
+  /** Returns minus infinity if membership has restarted since, and so cannot know. */
+  #lastHeartbeatMs(peer: NodeName): MonotonicMs {
+    const silencesMs = this.#seen(peer)?.links.map(({ silentMs }) => silentMs ?? Infinity) ?? [];
+    return this.#context.liveness.clock.reportedAtMs - Math.min(...silencesMs);
   }
 
   /** True if heartbeats still arrive from the boot that was fenced. */

@@ -15,6 +15,7 @@ import {
 } from "@quorate/fencing-gateway";
 import type { Command, Replica } from "@quorate/replica";
 import {
+  type Blackout,
   type DcFencingContext,
   FenceOperation,
   type TargetStatus,
@@ -43,6 +44,7 @@ export interface PeerFencingOptions {
   readonly plan: readonly FenceLevel[];
   /** True if the target is known to have power. */
   readonly hasPower: boolean;
+  readonly blackout: Blackout | null;
   /** The state at the end of this node's log. */
   readonly replica: Replica;
   readonly authority: Authority;
@@ -101,7 +103,9 @@ export class PeerFencing {
   readonly #out: StepOutput;
 
   constructor(options: PeerFencingOptions, time: Time) {
-    const { node, target, fenceId, reason, plan, replica, authority, heartbeats, out } = options;
+    const { node, target, fenceId, reason, replica, authority, heartbeats, out } = options;
+    const { hasPower, blackout } = options;
+    const plan = blackout === null ? options.plan : options.plan.flatMap(splitAlternatives);
     const bootId: BootId | null = replica.nodes.get(target)?.bootId ?? null;
     // An uncommitted result has already cleared the request for an `off`, which must not be undone
     const isLeftOff = replica.fences.some(
@@ -119,7 +123,7 @@ export class PeerFencing {
     const atMs = time.wallMs;
     this.started = { kind: "fenceStarted", atMs, ...about, gateway: node, devices, reason };
     const gateways = plan.map((level) => level.map(() => node));
-    const intent = { ...about, plan, deviceTimeoutMs, hasPower: options.hasPower };
+    const intent = { ...about, plan, deviceTimeoutMs, hasPower, blackout };
     this.#operation = new FenceOperation(intent, gateways, new GatewaySelection());
     this.#context = { replica, authority, node, members: [node], heartbeats };
     this.#out = out;
@@ -157,4 +161,9 @@ export class PeerFencing {
         this.ended = effect.command;
     }
   }
+}
+
+/** Makes a level of each alternative device, because the gateway knows of no blackout. */
+function splitAlternatives(level: FenceLevel): readonly FenceLevel[] {
+  return level.length === 1 ? level[0]!.map((device) => [[device]]) : [level];
 }

@@ -3,6 +3,8 @@
  * the deadline of the peer's record, and again after each setback. All times are those of the
  * records (liveness.ts). Source: docs/adr/0029-two-nodes.md, rule 3.
  */
+import type { MonotonicMs } from "@quorate/core";
+import type { Blackout } from "../dc/fencing/fence-operation.ts";
 import type { Suspect } from "../liveness/liveness.ts";
 import type { SecondRound } from "./race-turn.ts";
 
@@ -38,5 +40,15 @@ export class RaceDelay {
     const dueInMs = Math.max(turnInMs, 0);
     if (secondRound === null || dueInMs <= raceInMs + secondRound.firstEndsMs) return dueInMs;
     return Math.max(dueInMs, raceInMs + secondRound.turnMs);
+  }
+
+  /**
+   * Returns the time between this node's two turns, on the clock of a fencing that begins at
+   * `beginsAtMs`. Returns null if the second turn has come.
+   */
+  blackout({ secondRound }: Turn, nowMs: number, beginsAtMs: MonotonicMs): Blackout | null {
+    if (secondRound === null || nowMs >= this.#raceFromMs + secondRound.turnMs) return null;
+    const raceAtMs = beginsAtMs + this.#raceFromMs - nowMs;
+    return { fromMs: raceAtMs + secondRound.firstEndsMs, untilMs: raceAtMs + secondRound.turnMs };
   }
 }

@@ -28,6 +28,7 @@ const contestOf = (races: readonly Race[], hasLostCarrier = false): Contest => (
   races,
   hasLostCarrier,
   hasOneDeadline: true,
+  missedMs: 0,
   deadTimeMs: 600,
 });
 

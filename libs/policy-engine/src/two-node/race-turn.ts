@@ -13,13 +13,15 @@ export interface Contest {
   readonly races: readonly Race[];
   /** False if the peer may count from another deadline than this node. */
   readonly hasOneDeadline: boolean;
+  /** How much of the peer's silence this node has not counted. The peer may be that far ahead. */
+  readonly missedMs: number;
   readonly hasLostCarrier: boolean;
   readonly deadTimeMs: number;
 }
 
 /** Both times count from the deadline of the peer's record. */
 export interface SecondRound {
-  /** A turn after this time could overlap with the peer's turn in the second round. */
+  /** A fencing level that begins later could overlap with the peer's turn in the second round. */
   readonly firstEndsMs: number;
   /** This node's turn in the second round, unless a setback makes it later. */
   readonly turnMs: number;
@@ -65,7 +67,7 @@ export function secondRound(contest: Contest): SecondRound | null {
   const turnMs = lastMs + turnDelayMs(contest, NO_SETBACK, commonConditions(contest));
   if (hasLostCarrier || !hasOneDeadline) return { firstEndsMs: Number.NEGATIVE_INFINITY, turnMs };
   const ownOffMs = Math.max(...races.map(({ own, peer }) => offMs(own, peer, contest)));
-  return { firstEndsMs: Math.min(...beginsMs) - ownOffMs, turnMs };
+  return { firstEndsMs: Math.min(...beginsMs) - ownOffMs - contest.missedMs, turnMs };
 }
 
 /** Both nodes get the same result for a race. A drill sets the order with its own deadlines. */

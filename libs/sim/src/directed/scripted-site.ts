@@ -16,6 +16,8 @@ export interface ScriptedSiteOptions {
   readonly nodes?: number;
   readonly resources: string;
   readonly constraints?: string;
+  /** A `fencing-topology` element. */
+  readonly topology?: string;
   readonly properties?: Values;
   /** The resource defaults. */
   readonly defaults?: Values;
@@ -225,7 +227,7 @@ function cibOf(names: readonly NodeName[], options: ScriptedSiteOptions): string
       <nodes/>
       <resources>${options.resources}${bmcs.join("")}</resources>
       <constraints>${options.constraints ?? ""}</constraints>
-      <rsc_defaults>${defaults}</rsc_defaults>
+      ${options.topology ?? ""}<rsc_defaults>${defaults}</rsc_defaults>
     </configuration>
     <status/>
   </cib>`;

@@ -64,6 +64,12 @@ export interface DcFencingContext {
   readonly distrusted?: LocalDistrust | undefined;
 }
 
+/** A period in which the target may be fencing this node. */
+export interface Blackout {
+  readonly fromMs: MonotonicMs;
+  readonly untilMs: MonotonicMs;
+}
+
 /** The parameters of a fencing. They are fixed when the fence intent is proposed. */
 export interface FenceIntent {
   readonly fenceId: string;
@@ -76,6 +82,8 @@ export interface FenceIntent {
   readonly deviceTimeoutMs: number;
   /** True if the target is known to have power, so that the time of its `off` is meaningful. */
   readonly hasPower: boolean;
+  /** If a level fails in this period, the fencing ends instead of trying the next level. */
+  readonly blackout?: Blackout | null;
 }
 
 /** The state of a fencing whose intent has been committed. */
@@ -289,7 +297,7 @@ export class FenceOperation {
     target: TargetStatus,
     time: Time,
   ): readonly DcEffect[] {
-    const { plan, action } = this.intent;
+    const { plan, action, blackout } = this.intent;
     this.#details.push(detail);
     if (outcome === "unknown") this.#failure = "unknown";
     let next: PlanPosition | null;
@@ -303,6 +311,17 @@ export class FenceOperation {
       this.#devices = [];
       const level = this.#position.level + 1;
       next = level < plan.length ? startOfLevel(level) : null;
+      if (
+        next !== null &&
+        blackout &&
+        blackout.fromMs < time.nowMs &&
+        time.nowMs < blackout.untilMs
+      ) {
+        this.#details.push(
+          `the other devices wait while ${this.intent.target} may fence this node`,
+        );
+        next = null;
+      }
     }
     // A target that has rebooted keeps running, so do not leave any of its power supplies switched
     // off
