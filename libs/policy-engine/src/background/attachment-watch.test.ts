@@ -535,6 +535,17 @@ describe("a start", () => {
     expect(where()).toBe("n2");
   });
 
+  test("is forgiven also if the process has restarted without quorum", () => {
+    const { run, set, restart, state, replica } = site();
+    state.withoutQuorum.add("n2");
+    restart("n2");
+    run(60);
+    state.withoutQuorum.clear();
+    set("n2", "fail-count-vip#monitor_10000", "1");
+    run(1);
+    expect(transientAttribute(replica.cib, "n2", "fail-count-vip#monitor_10000")).toBeNull();
+  });
+
   test("is forgiven only twice, and only soon after the return", () => {
     const { plug, run, set, replica } = site();
     const isForgiven = (node: string, afterSeconds: number): boolean => {

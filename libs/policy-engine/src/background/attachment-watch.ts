@@ -118,6 +118,8 @@ export class AttachmentWatch {
     this.#graceEndsMs = Number.POSITIVE_INFINITY;
     if (this.#readings !== undefined || addresses.length === 0) {
       this.#noteReturns(attachments, before);
+      if (this.#report === null && stored !== null && !hasQuorum)
+        this.#failures.onRestartInOutage(addresses);
       this.#report = addresses.length === 0 ? NO_REPORT : this.#nextReport(attachments, hasQuorum);
       const value = addresses.length === 0 ? null : JSON.stringify(this.#report);
       if (this.#isMember && value !== stored)

@@ -40,6 +40,13 @@ export class OutageFailures {
     this.#seen = null;
   }
 
+  /** The previous process may have seen a return that it could not report. */
+  onRestartInOutage(addresses: readonly FloatingAddress[]): void {
+    const { node, engine } = this.#context;
+    const older = failedOn(engine.replica.cib, node);
+    this.onReturn(addresses.filter(({ id }) => !older.has(id)));
+  }
+
   tick(hasQuorum: boolean): void {
     if (this.#watched.size === 0) return;
     const { node, engine, timers } = this.#context;
