@@ -199,6 +199,22 @@ describe("after an election during which heartbeats have passed", () => {
     expect(b.liveness.isCondemned("n3")).toBe(true);
   });
 
+  test.each([
+    { cut: ["n2", "n3"], want: 20_000 },
+    { cut: ["n3"], want: null },
+  ])("a bus that fails to $cut is an outage only without a majority", ({ cut, want }) => {
+    const loss = new QuorumLoss();
+    const peers = ["n2", "n3"].map((node) => {
+      const links = [{ link: "nats", up: !cut.includes(node), silentMs: 9_000 }];
+      return { node, state: "alive", links, mutual: true, suspectedBy: [] };
+    });
+    loss.onLeaderLost();
+    loss.onReport({ connectedQuorum: true, peers }, 0, 60_000);
+    loss.advance(20_000);
+    loss.onLeader({ peers }, 20_000, 5_000);
+    expect(loss.awaitedSinceMs("n3", false)).toBe(want);
+  });
+
   test("a silent node is awaited if a link has failed meanwhile", () => {
     const loss = new QuorumLoss();
     const links = [{ link: "udp:lan", up: false, silentMs: 9_000 }];

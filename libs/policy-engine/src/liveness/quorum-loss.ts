@@ -19,6 +19,8 @@ export interface QuorumWaitLimits {
   readonly deadTimeMs: number;
 }
 
+type PathFault = "link" | "bus to some" | "bus to most";
+
 const NATS_LINK = "nats";
 
 export class QuorumLoss {
@@ -26,8 +28,8 @@ export class QuorumLoss {
   #durationMs: number | null = null;
   /** How long this process has run with quorum but without a leader, or null if it knows one. */
   #leaderlessMs: number | null = null;
-  /** True if heartbeats of a running peer have stopped on a link during that time. */
-  #hasLinkFailed = false;
+  /** The faults between running nodes that were seen during that time. */
+  readonly #faults = new Set<PathFault>();
   #hadQuorum = false;
   /**
    * Switch ports recover seconds apart, and the bus later than the heartbeats. These are the peers
@@ -48,12 +50,14 @@ export class QuorumLoss {
 
   /** An election that takes less than `outageMs` is no outage, or every failover would wait. */
   onLeader({ peers }: Pick<MembershipReport, "peers">, nowMs: number, outageMs: number): void {
-    const isOutage = (this.#leaderlessMs ?? 0) >= outageMs;
+    const hasLinkFailed = this.#faults.has("link");
+    // If the bus alone was split, and this node reached a majority, another side may have committed
+    const wasSplit = this.#faults.size === 1 && this.#faults.has("bus to some");
     // Only a failed link explains a silence. Otherwise the silent node may be the former leader
-    const affected = peers.filter(({ state }) => this.#hasLinkFailed || state === "alive");
-    if (isOutage) this.#endOutage(affected, nowMs);
+    const affected = peers.filter(({ state }) => hasLinkFailed || state === "alive");
+    if ((this.#leaderlessMs ?? 0) >= outageMs && !wasSplit) this.#endOutage(affected, nowMs);
     this.#leaderlessMs = null;
-    this.#hasLinkFailed = false;
+    this.#faults.clear();
   }
 
   #endOutage(peers: MembershipReport["peers"], nowMs: number): void {
@@ -65,12 +69,7 @@ export class QuorumLoss {
 
   /** A peer is awaited for `limitMs`. A further outage does not renew that time. */
   onReport({ connectedQuorum, peers }: MembershipReport, nowMs: number, limitMs: number): void {
-    if (this.#leaderlessMs !== null)
-      this.#hasLinkFailed ||= peers.some(
-        ({ state, links }) =>
-          state === "alive" &&
-          links.some(({ link, up, silentMs }) => link !== NATS_LINK && !up && silentMs !== null),
-      );
+    if (this.#leaderlessMs !== null) for (const fault of faultsOf(peers)) this.#faults.add(fault);
     if (!connectedQuorum) return void (this.#durationMs ??= 0);
     if (this.#durationMs !== null) this.#endOutage(peers, nowMs);
     const isOver = (sinceMs = Infinity): boolean => nowMs - sinceMs >= limitMs;
@@ -107,4 +106,15 @@ export class QuorumLoss {
     const resumeMs = Math.min(announcedMs, UNFENCED_RESUME_MS - silentMs);
     return Math.max(toleranceMs - silentMs, resumeMs, 0);
   }
+}
+
+function faultsOf(peers: MembershipReport["peers"]): readonly PathFault[] {
+  const alive = peers.filter(({ state }) => state === "alive");
+  const failed = alive
+    .flatMap(({ links }) => links)
+    .filter(({ up, silentMs }) => !up && silentMs !== null);
+  const busCuts = failed.filter(({ link }) => link === NATS_LINK).length;
+  const hasMajority = 2 * (alive.length - busCuts + 1) > peers.length + 1;
+  const bus: PathFault = hasMajority ? "bus to some" : "bus to most";
+  return [...(failed.length > busCuts ? ["link" as const] : []), ...(busCuts > 0 ? [bus] : [])];
 }
