@@ -19,7 +19,7 @@ const ONLY_IN_CI = list("loopback clusters short-fencing");
 
 /** The suites that must pass on the released tree itself. @type {Suite[]} */
 export const GATE = [
-  ...list("installed-upgrade failures sbd fence-agents"),
+  ...list("installed-upgrade failures attachment sbd fence-agents"),
   ...[...GROUPS.quick, ...GROUPS.ci].filter((suite) => !ONLY_IN_CI.includes(suite)),
 ].toSorted((a, b) => SUITES.indexOf(a) - SUITES.indexOf(b));
 

@@ -37,7 +37,7 @@ import { GatewayProbes } from "./fencing/gateway-probes.ts";
 import { PlugReader, type PlugReaderOptions } from "./fencing/plug-reader.ts";
 import { type PowerOnContext, PowerOnRetries } from "./fencing/power-on-retries.ts";
 import { RejoiningVoters } from "./fencing/rejoining-voters.ts";
-import type { RecentChecks } from "./fencing/query-suspect-power-state.ts";
+import { RecentChecks } from "./fencing/recent-checks.ts";
 import { StoppedNodeWatch } from "./fencing/stopped-node-watch.ts";
 import { SuspectMembers } from "./view/suspect-members.ts";
 import { AttributeDampening } from "./attribute-dampening.ts";
@@ -109,7 +109,7 @@ export class Dc {
   readonly #transitions: TransitionController;
   readonly #fencedNodes: FencedNodeMonitor = new FencedNodeMonitor();
   readonly #lastHeartbeats: LastHeartbeats = new LastHeartbeats();
-  readonly #recentChecks: RecentChecks = new Map();
+  readonly #recentChecks = new RecentChecks();
   #report: MembershipReport | null = null;
   #leading: Leading | null = null;
   #effects: DcEffect[] = [];
@@ -241,7 +241,7 @@ export class Dc {
       probes: new GatewayProbes(),
       deviceRetries: new DeviceRetries({ name, replica }),
       powerOns: new PowerOnRetries({ node, name, replica, emit }),
-      plugReader: new PlugReader({ node, name, replica, emit, ...this.#plugs }),
+      plugReader: new PlugReader({ node, name, replica, recentChecks, emit, ...this.#plugs }),
       failureDates: new FailureDates(),
       schedulerTrigger: new SchedulerTrigger({ session, emit, nextToken: () => ++this.#token }),
       transfer: new LeadershipTransfer({ session, replica, liveness, rules, emit }),

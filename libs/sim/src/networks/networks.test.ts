@@ -109,3 +109,16 @@ test.each([
 ])("$name moves nothing", ({ script, changes }) => {
   expect(play([script], changes).stops).toBe(0);
 });
+
+test("a DC that is elected again every few seconds keeps the limit on reading plugs", () => {
+  const flaps = ["n1", "n2", "n3"].map(
+    (node, at) => `${15_001 + 2_000 * at} flap lan ${node} no-carrier 2000 2000 18`,
+  );
+  const script = [
+    "0 pull lan n1 9300",
+    "324 block lan n2 14850",
+    "17066 power-cut n1 11100",
+    ...flaps,
+  ];
+  expect(play(script, { segments: [NO_ROUTER] }).hosts).not.toEqual([]);
+});

@@ -24,6 +24,7 @@ import type { DcEffect } from "../../io/effects.ts";
 import type { StaleOffTimer } from "../../liveness/stale-off-timer.ts";
 import { probeRequest } from "./gateway-probes.ts";
 import { GatewaySelection } from "./gateway-selection.ts";
+import type { RecentChecks } from "./recent-checks.ts";
 
 /** Each device and each node has one request at most. */
 const AT_ONCE_MAX = 4;
@@ -37,6 +38,7 @@ export interface PlugReaderOptions {
   /** Identifies this DC's leadership term. */
   readonly name: string;
   readonly replica: Replica;
+  readonly recentChecks: RecentChecks;
   readonly recorder: Pick<PlugRecorder, "onRequest">;
   readonly lag: Pick<StaleOffTimer, "lagLeftMs">;
   readonly emit: (effect: DcEffect) => void;
@@ -101,7 +103,7 @@ export class PlugReader {
     for (const [node, target] of this.#targets) {
       if ([...this.#reads.values()].some((read) => read.node === node)) continue;
       if (target.queue.length === 0) this.#beginRound(node, target, nowMs);
-      if (this.#reads.size < AT_ONCE_MAX) this.#readNext(node, target, context);
+      if (this.#reads.size < AT_ONCE_MAX) this.#readNext(node, target, context, nowMs);
     }
   }
 
@@ -176,13 +178,16 @@ export class PlugReader {
     target.hasFailed = false;
   }
 
-  #readNext(node: NodeName, target: Target, context: PlugReaderContext): void {
-    const { name, replica, recorder, emit } = this.#options;
+  #readNext(node: NodeName, target: Target, context: PlugReaderContext, nowMs: MonotonicMs): void {
+    const { name, replica, recentChecks, recorder, emit } = this.#options;
     const busy = [...this.#reads.values()].map(({ plug }) => plug.device.id);
     for (const plug of target.queue.filter(({ device }) => !busy.includes(device.id))) {
       const { device } = plug;
+      const key = `plug/${node}/${device.id}`;
+      if (!recentChecks.allows(key, nowMs)) continue;
       const gateway = this.#gatewayFor(node, target, device, context);
       if (gateway === null) continue;
+      recentChecks.note(key, nowMs);
       target.queue = target.queue.filter((one) => one !== plug);
       this.#count += 1;
       const id = `plug/${name}/${this.#count}`;

@@ -3,6 +3,7 @@ import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import { expect, test } from "vitest";
 import { createReplica } from "@quorate/replica";
 import { PowerChecks } from "./query-suspect-power-state.ts";
+import { RecentChecks } from "./recent-checks.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const device = (id: string, type = "fence_x"): string =>
@@ -18,7 +19,12 @@ function bench({ devices = device("pdu"), levels = "", options = "" } = {}) {
   );
   if (!parsed.ok) throw new Error("the document is invalid");
   const replica = createReplica(NODES, parsed.value.cib);
-  const checks = new PowerChecks({ node: "n1", name: "dc", replica, recentChecks: new Map() });
+  const checks = new PowerChecks({
+    node: "n1",
+    name: "dc",
+    replica,
+    recentChecks: new RecentChecks(),
+  });
   return {
     due: (
       nowMs: number,

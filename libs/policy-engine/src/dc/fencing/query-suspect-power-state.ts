@@ -20,20 +20,15 @@ import type { Suspect } from "../../liveness/liveness.ts";
 import { planQuery } from "../../fence-state/fence-planning.ts";
 import { probeRequest } from "./gateway-probes.ts";
 import { GatewaySelection } from "./gateway-selection.ts";
+import type { RecentChecks } from "./recent-checks.ts";
 
 /**
  * The pauses between successive checks of one device while a node is silent. The last value
  * repeats.
  */
 const PAUSES_MS: readonly number[] = [1_000, 2_000, 4_000, 8_000, 10_000];
-/**
- * The maximum number of checks per minute for one node and device, even if the node falls silent
- * repeatedly. The limit exists because cloud APIs have rate limits.
- */
-const CHECKS_PER_MINUTE_MAX = 12;
 /** The pause before retrying a check that the gateway refused because a fencing had priority. */
 const REFUSED_PAUSE_MS = 300;
-const MINUTE_MS = 60_000;
 const TIMEOUT_MS_MAX = 20_000;
 /**
  * No check is started if the node will be declared lost within this time anyway, because the answer
@@ -64,12 +59,6 @@ interface Supply {
   offBy: string | null;
 }
 
-/**
- * The times at which each power supply was checked in the last minute. Kept across leadership
- * terms.
- */
-export type RecentChecks = Map<string, readonly MonotonicMs[]>;
-
 interface Watch {
   readonly episode: number;
   /**
@@ -90,7 +79,7 @@ export class PowerChecks {
    * still occupy a device that allows only one login.
    */
   #abandoned: Supply[] = [];
-  readonly #checkedAtMs: RecentChecks;
+  readonly #recent: RecentChecks;
   #count = 0;
 
   /** `name` identifies this DC's leadership term. */
@@ -100,7 +89,7 @@ export class PowerChecks {
     replica: Replica;
     recentChecks: RecentChecks;
   }) {
-    this.#checkedAtMs = options.recentChecks;
+    this.#recent = options.recentChecks;
     this.#node = options.node;
     this.#name = options.name;
     this.#replica = options.replica;
@@ -198,13 +187,12 @@ export class PowerChecks {
     // Do not wait for a gateway that has itself become unresponsive
     const isAwaited = pending !== null && members.includes(pending.gateway);
     if (isAwaited || nowMs < dueAtMs || leftMs < TIMEOUT_MS_MIN) return [];
-    const recent = (this.#checkedAtMs.get(key) ?? []).filter((atMs) => nowMs - atMs <= MINUTE_MS);
-    if (recent.length >= CHECKS_PER_MINUTE_MAX || isInUse(supply, context)) return [];
+    if (!this.#recent.allows(key, nowMs) || isInUse(supply, context)) return [];
     const replica = this.#replica;
     const wanted = { replica, target, devices, node: this.#node, members, busy: [] };
     const gateway = this.#gateways.choose(wanted);
     if (gateway === null) return [];
-    this.#checkedAtMs.set(key, [...recent, nowMs]);
+    this.#recent.note(key, nowMs);
     this.#count += 1;
     const fenceId = `power/${this.#name}/${this.#count}`;
     supply.pending = { fenceId, gateway, isCancelled: false };

@@ -11,11 +11,8 @@ import { plannedState } from "../../planning/plan-transition.ts";
 import type { DcEffect } from "../../io/effects.ts";
 import { schedulerInput } from "../../snapshot/scheduler-input.ts";
 import { leftRunning, stoppedNodeFencing } from "../../node-state/stopped-nodes.ts";
-import {
-  type PowerCheckContext,
-  PowerChecks,
-  type RecentChecks,
-} from "./query-suspect-power-state.ts";
+import { type PowerCheckContext, PowerChecks } from "./query-suspect-power-state.ts";
+import type { RecentChecks } from "./recent-checks.ts";
 
 export interface StoppedNodeWatchOptions {
   readonly node: NodeName;

@@ -9,7 +9,8 @@ import type { Command, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import type { Liveness, Suspect } from "../../liveness/liveness.ts";
 import { holdsFencing } from "../../fence-state/drill-hold.ts";
-import { PowerChecks, type RecentChecks } from "../fencing/query-suspect-power-state.ts";
+import { PowerChecks } from "../fencing/query-suspect-power-state.ts";
+import type { RecentChecks } from "../fencing/recent-checks.ts";
 import { UnresponsiveNodes } from "./unresponsive-nodes.ts";
 import { SuspectEvents } from "./suspect-events.ts";
 
