@@ -377,7 +377,8 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
       await setPorts(first, "down");
       await expect.poll(owners, SLOWLY).toEqual([expect.not.stringMatching(first[0]!)]);
       await setPorts(NODES, "down");
-      await expect.poll(() => failedStarts("front"), SLOWLY).toHaveLength(5);
+      await expect.poll(owners, SLOWLY).toEqual([]);
+      expect(await failedStarts("front")).toEqual([]);
       await setPorts(NODES, "up");
       await expect.poll(owners, SLOWLY).toHaveLength(1);
     } finally {
