@@ -90,10 +90,10 @@ describe.runIf(hasNamespaces).each(FAMILIES)("$family", ({ at, bits, net, family
     await site.shell(`${flush}; ip -6 route flush default`);
     await site.reads([{ ...remembered, link: "no-carrier", isFlushed: true }]);
     await port("node", "up");
-    await site.reads([{ ...remembered, link: "absent" }]);
+    await site.reads([{ ...remembered, link: "absent", isFlushed: true }]);
     process.kill(site.pids()[0]!, "SIGKILL");
     await site.reads(null);
-    await site.reads([{ ...remembered, link: "absent" }]);
+    await site.reads([{ ...remembered, link: "absent", isFlushed: true }]);
     await site.shell(`ip addr add ${at(1)}/${bits} dev eth0; ip route add default via ${at(254)}`);
     await site.reads([ATTACHED]);
   });

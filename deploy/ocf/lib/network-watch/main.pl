@@ -146,7 +146,7 @@ sub reading_of {
     my $peers = verdict_on($network, 'peers') // return undef;
     my $cidr = address_text($network->{network}) . "/$network->{bits}";
     my $own = defined $network->{own} ? address_text($network->{own}) : '';
-    my $link = $network->{is_flushed} ? 'flushed' : $network->{link};
+    my $link = $network->{link} . ($network->{is_flushed} ? ',flushed' : '');
     return join(' ', $cidr, @{$network}{qw(nic name)}, $own, $link, $router, $peers);
 }
 

@@ -4,7 +4,7 @@
 # A network has `network`, `bits` and `nic`, which identify it, and:
 #   name, card   its interface; `card` is undef if that is gone
 #   link         'up', 'no-carrier' or 'absent'
-#   is_flushed   true if it has neither a carrier nor its route
+#   is_flushed   true if the link is not up, and its route is gone from a card that is switched on
 #   own          this node's address in it, or the last one
 #   sender       the source address for probes, if there is one
 #   routers, peers, has_router
@@ -162,7 +162,7 @@ sub describe {
             $network{forget_ms} = $forget_ms if $place->{needs_no_route};
         }
     }
-    $network{is_flushed} = $network{link} eq 'no-carrier' && !$route;
+    $network{is_flushed} = $network{link} ne 'up' && $card && $card->{up} && !$route;
     $network{was_down} = defined $last->{link} && $last->{link} ne 'up';
     add_addresses(\%network, $machine, $last->{own});
     add_neighbours(\%network, $machine, $request);

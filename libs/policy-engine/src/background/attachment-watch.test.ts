@@ -21,7 +21,7 @@ import { AttachmentWatch } from "./attachment-watch.ts";
 import { AttributeWriter } from "./attribute-writer.ts";
 
 /** `dead` has a carrier, and forwards nothing. `island` reaches only the other islands. */
-type Port = "up" | "pulled" | "dead" | "island" | "flushed";
+type Port = "up" | "pulled" | "dead" | "island" | "flushed" | "removed";
 
 const pairs = (id: string, values: Record<string, string>, kind = "instance_attributes"): string =>
   `<${kind} id="${id}-${kind}">${Object.entries(values)
@@ -104,7 +104,11 @@ function site(given: Site = {}) {
         nic: null,
         card: `eth${net}`,
         ownAddress: ownAddress(node, net),
-        link: ({ pulled: "no-carrier", flushed: "absent" } as const)[port as "pulled"] ?? "up",
+        link:
+          ({ pulled: "no-carrier", flushed: "absent", removed: "absent" } as const)[
+            port as "pulled"
+          ] ?? "up",
+        ...(port === "flushed" && { isFlushed: true }),
         router: hasRouter ? router : "none",
         peers: probed.length === 0 ? "none" : ofPeers,
       };
@@ -525,7 +529,7 @@ describe("a start", () => {
     const { plug, run, set, where, health } = site({
       resources: group(primitive("vlan", "iface-vlan"), VIP),
     });
-    plug("flushed", "n2 n3");
+    plug("removed", "n2 n3");
     run(1);
     expect(health()).toEqual([]);
     set("n1", "standby", "on");
@@ -648,6 +652,16 @@ describe("a primary", () => {
     state.copies = [copy("n2", "current")];
     run(6);
     expect(primary()).toBe("n2");
+  });
+
+  test("has its address wait for a network that a manager has yet to restore", () => {
+    const { plug, run, set, where } = database({ n1: 1000, n2: 100 });
+    plug("flushed", "n2");
+    set("n1", "standby", "on");
+    expect(run(5)).not.toContain("start vip");
+    plug("up", "n2");
+    run(1);
+    expect(where()).toBe("n2");
   });
 
   test.each(["dead", "pulled", "flushed"] as const)(

@@ -32,7 +32,7 @@ export interface NetworkReading {
    * off after it had been up, or has a carrier but no longer the network.
    */
   readonly link: "up" | "no-carrier" | "absent";
-  /** Set without a carrier if the network is gone too, as a network manager may remove it. */
+  /** Set if the interface is switched on, but the network is gone, as after a lost carrier. */
   readonly isFlushed?: true;
   /** `none`: no route has a gateway in this network. Unless the link is up, nobody answers. */
   readonly router: "answers" | "silent" | "none";

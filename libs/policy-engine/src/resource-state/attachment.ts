@@ -95,9 +95,11 @@ export class Attachments {
     const report = segment?.reports.get(node) ?? null;
     if (rank === null || (report !== null && report.state !== "absent")) return rank;
     if (report === null && !address.needsNetwork) return null;
-    const mayAppear =
-      interfaceCreators(this.#cib, address.id).length > 0 &&
-      !isActiveOn(this.#cib, address.id, node);
+    if (isActiveOn(this.#cib, address.id, node)) return rank;
+    // The report may not show yet that a creator has started, unless the interface is there
+    const mayAppear = interfaceCreators(this.#cib, address.id).some(
+      (creator) => report?.isFlushed !== true || !isActiveOn(this.#cib, creator, node),
+    );
     return mayAppear ? null : rank;
   }
 

@@ -91,7 +91,7 @@ export class NetworkWatch implements NetworkPorts {
       card: `eth${plan.number}`,
       ownAddress: ownAddress(plan, node.name),
       link,
-      ...(link === "no-carrier" && !hasAddress && { isFlushed: true }),
+      ...(link !== "up" && !hasAddress && { isFlushed: true }),
       // The default route goes with the address
       router: plan.hasRouter === true && hasAddress ? routerState : "none",
       peers: peers.length > 0 ? peerState : "none",

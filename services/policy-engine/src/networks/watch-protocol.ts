@@ -17,7 +17,7 @@ export type WatchMessage =
 /** Linux allows no other name of an interface, not even as an alternative name. */
 const CARD_NAME = /^[^\s/\0]+$/;
 const CARD_NAME_BYTES_MAX = 127;
-const LINKS = ["up", "no-carrier", "flushed", "absent"] as const;
+const LINKS = ["up", "no-carrier", "absent"] as const;
 const VERDICTS = ["answers", "silent", "none"] as const;
 
 /** False for an address on loopback, and for one with parameters that no agent could use. */
@@ -52,7 +52,8 @@ export function parseWatchMessage(line: string): WatchMessage | null {
 
 function parseReading(text: string): NetworkReading | null {
   const [network = "", nic, card = "", ownAddress, ...states] = text.split(" ");
-  const link = LINKS.find((name) => name === states[0]);
+  const [linkName, flag] = (states[0] ?? "").split(",");
+  const link = LINKS.find((name) => name === linkName);
   const router = VERDICTS.find((name) => name === states[1]);
   const peers = VERDICTS.find((name) => name === states[2]);
   if (link === undefined || router === undefined || peers === undefined) return null;
@@ -61,7 +62,8 @@ function parseReading(text: string): NetworkReading | null {
     nic: nic || null,
     card,
     ownAddress: ownAddress || null,
-    ...(link === "flushed" ? { link: "no-carrier", isFlushed: true } : { link }),
+    link,
+    ...(flag === "flushed" && { isFlushed: true }),
     router,
     peers: peers === "answers" ? "answer" : peers,
   };
