@@ -224,7 +224,7 @@ const FOUND = [
   },
   {
     mutation: "unmarked-node-takes-over",
-    seed: 12,
+    seed: 39,
     want: /^invariant 12: .* no leader since it booted/,
   },
   { mutation: "peer-not-awaited", seed: 18, want: /^invariant 10: n\d fences n\d after/ },
