@@ -427,6 +427,15 @@ describe("after the repair", () => {
     },
   );
 
+  test("a service that is kept from its home moves on after a second fault", () => {
+    const { plug, run, where } = site({ constraints: at("web", "n1", 1000) });
+    plug("pulled", "n1");
+    run(5);
+    plug("pulled", "n2");
+    run(4);
+    expect(where()).toBe("n3");
+  });
+
   test("a new move returns the service, but an earlier one does not", () => {
     const { plug, run, move, where, replica } = site();
     const outage = (): void => {

@@ -67,11 +67,18 @@ export function trialsOfAttachment(
     return [{ draft, attachments, online, service, allowsReturn, ...place }];
   });
   return {
-    wanted: situations.map((at) =>
-      at.isServing && at.planned === at.present ? leaving(at) : [...staying(at), ...steering(at)],
-    ),
+    wanted: situations.map(alternativesOf),
     guards: situations.flatMap((at) => bansFrom(avoidedNodes(at.planned, at), at)),
   };
+}
+
+function alternativesOf(at: Situation): readonly Trial[] {
+  const { present, planned, isServing } = at;
+  if (isServing && planned === present) return leaving(at);
+  const stay = staying(at);
+  // A service that is kept from the scheduler's choice must still leave a detached node
+  const leave = isServing && stay.length > 0 ? leaving({ ...at, planned: present! }) : [];
+  return [...leave, ...stay, ...steering(at)];
 }
 
 /** Moves a running service, once another node has been better for the grace period. */
