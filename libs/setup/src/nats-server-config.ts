@@ -96,7 +96,11 @@ const NOTIFIER_STREAM_CALLS = ["INFO", "CREATE", "UPDATE", "DELETE", "MSG.GET"];
 /** The JetStream stream operations that observers use to fetch past events one by one. */
 const OBSERVER_STREAM_CALLS = ["INFO", "MSG.GET"];
 /** Subjects for listing JetStream's servers and for removing a server permanently. */
-const SERVERS_API = ["$SYS.REQ.SERVER.PING.JSZ", "$JS.API.SERVER.REMOVE"];
+const SERVERS_API = [
+  "$SYS.REQ.SERVER.PING.JSZ",
+  "$JS.API.SERVER.REMOVE",
+  "$JS.API.META.LEADER.STEPDOWN",
+];
 /**
  * The JetStream API prefix that observers pass to their client library. The default prefix,
  * `$JS.API`, would address the observers' own NATS account, which does not hold the event stream.

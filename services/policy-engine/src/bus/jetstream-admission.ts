@@ -9,6 +9,8 @@ import type { JetStreamWatchOptions } from "./jetstream-watch.ts";
 import { LazyPoll } from "./lazy-poll.ts";
 
 export interface AdmissionOptions extends Omit<JetStreamWatchOptions, "probe"> {
+  /** Passes the leadership to another member. */
+  readonly handOver: () => Promise<void>;
   /** Returns the cluster's current nodes. */
   readonly nodes: () => readonly { readonly name: string }[];
 }
@@ -35,7 +37,7 @@ export function watchAdmission(options: AdmissionOptions): () => void {
 }
 
 function pollAdmission(nodes: readonly string[], options: AdmissionOptions): LazyPoll {
-  const { node, askServers, server, clock, log } = options;
+  const { node, askServers, handOver, server, clock, log } = options;
   /** The number of checks in a row that found this node's server refusing another. */
   let refusals = 0;
   let hasRestarted = false;
@@ -46,6 +48,8 @@ function pollAdmission(nodes: readonly string[], options: AdmissionOptions): Laz
     if (admission.kind === "complete") return Number.POSITIVE_INFINITY;
     if (admission.kind !== "refused" || hasRestarted) return POLL_MS;
     if (refusals < RESTART_AFTER_CHECKS) return REFUSED_POLL_MS;
+    // The refused server could win an election, and no leader would ever admit it after that
+    await handOver();
     hasRestarted = true;
     const { servers } = admission;
     log.warn(

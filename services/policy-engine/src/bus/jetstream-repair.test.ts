@@ -17,6 +17,7 @@ import {
   connectBus,
   ensureEventStream,
   forgetServers,
+  handOverJetStream,
   natsLogin,
   probeJetStream,
   silentLogger,
@@ -151,6 +152,7 @@ test.each([3, 5])("a removed one of %i servers becomes a member again", LONG, as
     watchAdmission({
       node,
       nodes: () => nodes,
+      handOver: () => handOverJetStream(accessOf(node)),
       askServers: () => askJetStreamServers(accessOf(node)).finally(() => (asks += 1)),
       server: { take: () => start(node).then(() => void restarted.push(node)) },
       clock,

@@ -9,6 +9,7 @@ import {
   openBusConnector,
   openKeyRing,
   probeBusServer,
+  handOverJetStream,
   probeJetStream,
 } from "@quorate/runtime";
 import { type BusConfigSync, createBusConfigSync } from "../bus/bus-config-sync.ts";
@@ -83,7 +84,8 @@ export async function connectBus(
   const parts = { node: config.node, askServers, server: { take: askSystemd }, clock, log };
   const probe = () => probeJetStream({ server: ownServer(), paths });
   const fault = watchJetStream({ ...parts, probe });
-  const admit = watchAdmission({ ...parts, nodes: () => live.present.nodes });
+  const handOver = () => handOverJetStream({ server: ownServer(), paths });
+  const admit = watchAdmission({ ...parts, handOver, nodes: () => live.present.nodes });
   const difference = watchReplica({ ...parts, stream: eventStreamName(config.cluster) });
   const jetStream = (): JetStreamFacts => {
     if (!isManaged) return {};
