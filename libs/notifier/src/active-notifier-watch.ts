@@ -1,6 +1,6 @@
 /**
- * Tracks which recipients this notifier delivers committed events to. The notifier on the DC's node,
- * or its substitute, has all of them except those that were handed over to another node.
+ * Tracks which recipients this notifier delivers committed events to. The notifier on the DC's
+ * node, or its substitute, has all of them except those that were handed over to another node.
  */
 import {
   type Log,

@@ -1,8 +1,8 @@
 /**
- * Delivers the events in the outbox to the recipients in this notifier's share: normally all of them
- * on the DC's node, and none elsewhere. Each recipient gets every event that matches its filters at
- * least once. After another notifier takes over, events beyond the committed cursor are sent again
- * with the same id. Source: decision "Events" and invariant 6.
+ * Delivers the events in the outbox to the recipients in this notifier's share: normally all of
+ * them on the DC's node, and none elsewhere. Each recipient gets every event that matches its
+ * filters at least once. After another notifier takes over, events beyond the committed cursor are
+ * sent again with the same id. Source: decision "Events" and invariant 6.
  */
 import type { ClusterEvent, MonotonicMs, SinkReach, WallMs } from "@quorate/core";
 import { ALL_SINKS, type Share, isInShare } from "./delivery-share.ts";

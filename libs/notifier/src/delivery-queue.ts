@@ -11,7 +11,7 @@ import type { Position } from "./outbox-position.ts";
 
 export interface Queued {
   readonly event: ClusterEvent;
-  /** The outbox position just before the event. The cursor may not pass it while the event waits. */
+  /** The outbox position just before the event. The cursor stays there while it waits. */
   readonly after: Position;
   /** When the event's list is due, or null if it gets a message of its own. `push` may lower it. */
   listAtMs: MonotonicMs | null;

@@ -2,8 +2,9 @@
  * Finds bursts of similar events, such as the failovers of a lost node's 800 targets, and decides
  * when people get them as a list.
  *
- * A list is not in the log. Its events stay in the recipient's queue, and ahead of its cursor, until
- * the list is delivered. A notifier of any version that takes over therefore sends them again.
+ * A list is not in the log. Its events stay in the recipient's queue, and ahead of its cursor,
+ * until the list is delivered. A notifier of any version that takes over therefore sends them
+ * again.
  */
 import { type ClusterEvent, EVENT_CATALOGUE, type MonotonicMs, type WallMs } from "@quorate/core";
 

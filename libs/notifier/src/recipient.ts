@@ -5,8 +5,8 @@
  * summary never enter the queue (see held-events.ts).
  *
  * Invariants:
- * - Events are delivered in the order of delivery-queue.ts, except when a later event is tried ahead
- *   of a rejected event, or when lost events are resent.
+ * - Events are delivered in the order of delivery-queue.ts, except when a later event is tried
+ *   ahead of a rejected event, or when lost events are resent.
  * - The cursor passes an event only once the event is delivered, dead-lettered, held back for a
  *   summary or filtered out. So it stays behind an event that has overtaken others, and a notifier
  *   that takes over sends that event again.

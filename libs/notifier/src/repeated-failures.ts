@@ -112,7 +112,7 @@ export class RepeatedFailures {
     return told;
   }
 
-  /** Processes an event that the recipient does not get. It may end or renew a failure all the same. */
+  /** Processes an event that the recipient does not get. It may still end or renew a failure. */
   observe(event: ClusterEvent, nowMs: WallMs): void {
     this.#noteChange(event);
     const renewed = ENDS.has(event.type) ? this.#open.get(keyOf(event.type, event)) : undefined;

@@ -29,7 +29,7 @@ export type ReplicaComparison =
   | {
       readonly kind: "differs";
       readonly peer: string;
-      /** What this replica has, in words. */
+      /** Describes the difference, such as "fewer events". */
       readonly cause: string;
       /** The distance of the two last sequence numbers. It shrinks while a replica catches up. */
       readonly gap: number;

@@ -219,7 +219,7 @@ function lacksCarrier(attachments: Attachments, node: NodeName): boolean {
   return routed.length > 0 ? routed.some(isLost) : known.length > 0 && known.every(isLost);
 }
 
-/** Updates the addresses that must not return by themselves, and the moves that cannot undo that. */
+/** Updates the report's `left` and `oldMoves`, which keep a service from moving back by itself. */
 function departures(
   cib: Cib,
   node: NodeName,

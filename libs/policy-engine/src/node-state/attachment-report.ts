@@ -1,6 +1,6 @@
 /**
- * Each node's report on the networks of the floating addresses. It is JSON in a transient attribute,
- * so it ends with the node's boot. Source: docs/adr/0053-attachment.md.
+ * Each node's report on the networks of the floating addresses. It is JSON in a transient
+ * attribute, so it ends with the node's boot. Source: docs/adr/0053-attachment.md.
  */
 import type { Cib, MoveInForce } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";

@@ -8,7 +8,7 @@
 import { FIRST_ROUND_FACTOR, type RaceConditions } from "../fence-state/race-head-start.ts";
 import { type Race, type RaceRole, type Setback, raceDelayMs } from "./fence-race.ts";
 
-/** What this node knows about the race. */
+/** The inputs from which this node chooses its turn in the fence race. */
 export interface Contest {
   readonly races: readonly Race[];
   /** False if the peer may count from another deadline than this node. */

@@ -24,7 +24,7 @@ import {
 } from "./network-site.ts";
 import { NETWORK_STEPS, leaderOf } from "./network-steps.ts";
 
-/** What the client of one service has seen since the script began. */
+/** The record of one service, as its client has observed it since the script began. */
 export interface ServiceRecord {
   /** The nodes that have served it, in order. */
   readonly hosts: NodeName[];

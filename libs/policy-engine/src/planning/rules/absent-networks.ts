@@ -1,4 +1,4 @@
-/** An address waits for its network. Its start would fail there, and ban the node until a cleanup. */
+/** Keeps an address off the nodes that lack its network, where its start would fail. */
 import type { NodeName } from "@quorate/core";
 import { gainsIn } from "../../io/action-to-operation.ts";
 import { addressedServices } from "../../resource-state/addressed-services.ts";

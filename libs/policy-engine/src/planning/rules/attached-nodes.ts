@@ -136,7 +136,7 @@ function reasonAgainstReturn(node: NodeName, at: Situation): string | null {
   );
 }
 
-/** Returns the addresses for which `node` is better than `other`, or none if it is worse for any. */
+/** Returns the addresses for which `node` beats `other`, or none if it is worse for any. */
 function advantages(node: NodeName, other: NodeName, at: Situation): readonly FloatingAddress[] {
   const found: FloatingAddress[] = [];
   for (const address of at.service.addresses) {

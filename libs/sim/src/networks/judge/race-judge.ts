@@ -1,4 +1,4 @@
-/** Of two nodes that lose each other, one without a carrier to its clients must not win. */
+/** Checks that a node without a carrier to its clients does not win the two-node fence race. */
 import type { NodeName } from "@quorate/core";
 import type { SegmentPlan } from "../../world/segments.ts";
 import { PAIRED_MS, isInMajority } from "./cluster-state.ts";
