@@ -71,3 +71,4 @@ export {
 export { LOOK_META, LOOK_REPLY_MS, isLook } from "./looks.ts";
 export { isSameDefinition } from "./held-definitions.ts";
 export { type ResultIdentity, historyDigest } from "./history-digest.ts";
+export { type StartFailure, startFailureOf } from "./start-failures.ts";
