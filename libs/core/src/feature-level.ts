@@ -111,3 +111,5 @@ export const PLUG_READINGS_LEVEL = 10;
 export const DISK_RECORDS_LEVEL = 10;
 /** From this level on, a healthy probe after a maintenance ends the failures of that period. */
 export const ENDED_FAILURES_LEVEL = 10;
+/** From this level on, failed starts are retried, and a successful retry ends the failure. */
+export const RETRY_LEVEL = 10;

@@ -30,6 +30,7 @@ export const FAILED_STOP_RULES: readonly FailedStopRule[] = [
     needsRejection: true,
     result: "blocked",
   },
+  { name: "failed-retry", about: "the stop follows a failed retry", result: "blocked" },
   {
     name: "rejected-start",
     about: "the node had no copy, and the agent has rejected the start",

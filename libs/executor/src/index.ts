@@ -53,6 +53,7 @@ export {
   WITHOUT_PROVIDER,
   hasHolder,
   isRecheck,
+  isRetry,
 } from "./marks.ts";
 export type { Blocking } from "./marks.ts";
 export { FAILED_STOP_RULES, conditionsOf, failedStopRule } from "./failed-stops.ts";

@@ -24,7 +24,10 @@ export const WITHOUT_PROVIDER = "assumed stopped, because a resource that it nee
  * spaces. The log has only the one that has decided.
  */
 export const BLOCKS_META = "quorate_blocks";
-/** On a stop: it was deferred, and another node now needs the resource. */
+/**
+ * On a stop: it was deferred, and another node now needs the resource. On a start or probe: the
+ * resource's start has failed on this node, and a copy that runs ends that failure.
+ */
 export const RETRY_META = "quorate_retry";
 /**
  * On a recurring monitor: it is called under the definition with which the copy runs. The value
@@ -55,13 +58,18 @@ const MARKS: ReadonlySet<string> = new Set([
 /** See `FAILED_STOP_RULES`. Release 0.8.0 knows only the first three. */
 export type Blocking =
   | ("always" | "rejection" | "beside-user")
-  | ("never-ran" | "rejected-start" | "failed-probe" | "former-definition" | "fenced-before");
+  | ("never-ran" | "rejected-start" | "failed-probe" | "former-definition" | "fenced-before")
+  | "failed-retry";
 
 /** What follows the action: a new decision, or first probes of its resource on the other nodes. */
 export type Interim = "decision" | "probes";
 
 export function isRecheck({ meta }: Pick<Operation, "meta">): boolean {
   return meta[RECHECK_META] !== undefined;
+}
+
+export function isRetry({ meta }: Pick<Operation, "meta">): boolean {
+  return meta[RETRY_META] !== undefined;
 }
 
 export function hasHolder({ meta }: Operation): boolean {

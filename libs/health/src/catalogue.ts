@@ -1344,6 +1344,13 @@ export const OF_VIEW = {
     command: "quorate resource op add {id} monitor interval=10s",
     legacy: "none",
   },
+  "restart-loop": {
+    about: "a resource fails soon after each start, and does not move",
+    summary: "{resource} has failed on {node} {count} times in a row, soon after its start",
+    remedy: "For the failures, run: {command}",
+    command: "quorate why {resource}",
+    legacy: "none",
+  },
   "fail-count": {
     severity: "info",
     summary: "{resource} has failed on {node}, which counts towards its migration-threshold",

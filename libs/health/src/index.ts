@@ -143,3 +143,9 @@ export type { BootStart, BootSubject } from "./preflight/boot-starts.ts";
 export { UNITS_OF_AGENTS } from "./preflight/daemon-units.ts";
 export { bootMountsIn, fstabStarts } from "./preflight/fstab.ts";
 export { diskName } from "./double-mounts/disk-name.ts";
+export {
+  type AvoidedNode,
+  type NextTry,
+  type RecoveryOutlook,
+  nextTryText,
+} from "./services/recovery-outlook.ts";

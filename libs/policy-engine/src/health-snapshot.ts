@@ -39,7 +39,7 @@ import { lostFencingFindings } from "./migration/lost-fencing.ts";
 import { clusterFindings, fenceTargets } from "./problems/cluster-findings.ts";
 import type { DiskStall } from "./problems/disk-stalls.ts";
 import { recordedCopies } from "./resource-state/recorded-copies.ts";
-import { pauseText, waitingRestarts } from "./resource-state/restart-pause.ts";
+import { loopingRestarts, pauseText, waitingRestarts } from "./resource-state/restart-pause.ts";
 import { isClusterStopped } from "./node-state/stopped-cluster.ts";
 import { unmonitoredServices } from "./resource-state/unmonitored-services.ts";
 
@@ -147,6 +147,8 @@ function* runningFindings(snapshot: StatusSnapshot): Iterable<Finding> {
   yield* overdueCheckFindings(targets, replica, { intervalMs, wallMs });
   const drilled = drillResults(replica).fencings.map(({ node }) => node);
   yield* uncheckedPermissionFindings(targets, drilled);
+  for (const { resource, node, count } of loopingRestarts(replica, wallMs))
+    yield finding("restart-loop", { node, resource, count: String(count) });
   for (const pause of waitingRestarts(replica, wallMs))
     yield finding("restart-pause", {
       node: pause.node,

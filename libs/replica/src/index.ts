@@ -31,7 +31,15 @@ export type { PlugReading } from "./state/plug-readings.ts";
 export { NO_DRILLS } from "./state/drill-state.ts";
 export { draft, ownAlarm } from "./state/event-draft.ts";
 export { withFailedMonitor } from "./state/failed-monitors.ts";
-export { STARTING_TASKS, currentStreak, streakKey } from "./state/failure-streaks.ts";
+export { isStanding, roleLostAtMs } from "./state/failed-starts.ts";
+export type { FailedStart, FailedStarts } from "./state/ledger-notes.ts";
+export {
+  LOOPING_FAILURES,
+  RAN_WELL_MS,
+  STARTING_TASKS,
+  currentStreak,
+  streakKey,
+} from "./state/failure-streaks.ts";
 export type { ResourceOnNode } from "./state/failure-streaks.ts";
 export { hasFenceIntent } from "./state/fence-intents.ts";
 export { FENCE_REQUEST } from "./state/fence-request.ts";
@@ -77,6 +85,7 @@ export type {
   FenceRecord,
   StoredDocument,
   NodeCondition,
+  FailureStreak,
   NodeRecord,
   Replica,
   View,
@@ -197,3 +206,4 @@ export {
   wasFoundActive,
 } from "./state/missing-providers.ts";
 export { isUnusedInBoot } from "./state/used-copies.ts";
+export { hasFailCount } from "./state/failed-monitors.ts";

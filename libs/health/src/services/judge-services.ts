@@ -27,6 +27,7 @@ import { bansOn, hasTargetRole, isBannedByRule } from "./intended-stops.ts";
 import { locationNamed } from "./location-rules.ts";
 import { outagesOf } from "./outages.ts";
 import { barredNodes } from "./barred-nodes.ts";
+import { type RecoveryOutlook, withRecovery } from "./recovery-outlook.ts";
 import { strandedResources } from "./stranded-resources.ts";
 
 /**
@@ -35,10 +36,10 @@ import { strandedResources } from "./stranded-resources.ts";
  */
 const HANA_WORKER_SCORES: readonly number[] = [-10_000, -12_200];
 
-export function judgeServices(decision: Decision): readonly Shortfall[] {
+export function judgeServices(decision: Decision & Partial<RecoveryOutlook>): readonly Shortfall[] {
   const cluster = workingStateOf(decision);
   const stuckKeys = new Set(decision.stuckWarnings?.map(({ key }) => key));
-  const found = [...shortfallsOf(cluster, stuckKeys)];
+  const found = withRecovery([...shortfallsOf(cluster, stuckKeys)], decision);
   const lasting = Map.groupBy(
     found.filter(({ awaits }) => awaits?.isPlanned !== true),
     ({ resource }) => resource,

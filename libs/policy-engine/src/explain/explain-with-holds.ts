@@ -1,6 +1,8 @@
 /** Answers `quorate why` with the plan that the DC executes, and with the actions that it holds. */
-import type { Cib } from "@quorate/cib";
+import { type Cib, configurationOf, topIdOf } from "@quorate/cib";
 import { type Result, ok } from "@quorate/core";
+import { nextTryText } from "@quorate/health";
+import { configuredId } from "@quorate/replica";
 import {
   type PublishedExplanation,
   type WhyQuestion,
@@ -24,5 +26,10 @@ export function explainWithHolds(
     holds,
     plan: planTransition,
   });
-  return explained.ok ? ok(publishedExplanation(explained.value)) : explained;
+  if (!explained.ok) return explained;
+  const published = publishedExplanation(explained.value);
+  const top = topIdOf(configurationOf(cib.root), configuredId(published.resource));
+  const tries = decision.nextTries.filter(({ resource }) => resource === top);
+  const lines = published.lines.toSpliced(1, 0, ...tries.map((one) => `  ${nextTryText(one)}.`));
+  return ok({ ...published, lines });
 }

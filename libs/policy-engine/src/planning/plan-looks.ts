@@ -4,7 +4,7 @@
  */
 import { relationsOf } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
-import { isProbe } from "@quorate/executor";
+import { isProbe, isRetry } from "@quorate/executor";
 import { usesOf } from "@quorate/interlock";
 import { OCF_EXIT } from "@quorate/ocf";
 import { configuredId, resourceHistory } from "@quorate/replica";
@@ -27,8 +27,9 @@ export function planLooks(graph: Graph, draft: Draft): readonly LookSet[] {
   if (changes.length === 0) return [];
   const { stackOf } = relationsOf(configuration);
   const calls = new Calls(operations, draft);
+  // Somebody may be working where a start has failed, so a retry looks at its target too
   const starts = placesOf(
-    operations.filter(({ task }) => ["start", "migrate_from"].includes(task)),
+    operations.filter((one) => ["start", "migrate_from"].includes(one.task) && !isRetry(one)),
   );
   const byStack = Map.groupBy(changes, ({ resource }) => stackOf(topOf(resources, resource)));
 

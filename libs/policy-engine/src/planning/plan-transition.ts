@@ -7,6 +7,7 @@
  */
 import { type Cib, configurationOf } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
+import type { RecoveryOutlook } from "@quorate/health";
 import type { Refusal } from "@quorate/interlock";
 import {
   type Amendment,
@@ -28,11 +29,13 @@ import { planLooks } from "./plan-looks.ts";
 import { FACT_RULES, GRAPH_RULES, PLACEMENT_RULES } from "./rules/all-rules.ts";
 import { trialsOfAttachment } from "./rules/attached-nodes.ts";
 import { CYCLING } from "./rules/placement-cycles.ts";
-import type { Draft, Restriction, Ruling, Snapshot } from "./rules/rule.ts";
+import { avoidedNodes, trialsOfRestartLoops } from "./rules/restart-loops.ts";
+import { nextTries, trialsOfRetries } from "./rules/retried-starts.ts";
+import type { Draft, Restriction, Ruling, Snapshot, Trials } from "./rules/rule.ts";
 import { assumeCopies } from "./rules/uncertain-copies.ts";
 import { runTrials } from "./run-trials.ts";
 
-export interface Plan extends Decision {
+export interface Plan extends Decision, RecoveryOutlook {
   /** The actions that the interlock would refuse, and that the graph therefore lacks. */
   readonly refusals: readonly Refusal[];
   /** The top-level resources that a hold leaves without actions. */
@@ -68,16 +71,20 @@ export function planTransition(
     schedule(cib, nowMs, ranked, { ...options, amendments: [...amendments, ...more], assumed });
 
   function place(tried: readonly Amendment[]): Draft {
-    let draft = firstDraft(snapshot, run(tried));
+    let draft = firstDraft({ ...snapshot, tried }, run(tried));
     // Each repetition restricts at least one more copy, and only a stricter rule supersedes one
     for (let next = restrict(draft); next !== null; next = restrict(draft))
       draft = draftOf(draft, next, run([...tried, ...next]));
     return draft;
   }
 
-  const draft = place([]);
-  const trials = trialsOfAttachment(draft, { allowsReturn: options.ignoresStickiness === true });
-  return planOf(runTrials(draft, trials, place));
+  const allowsReturn = options.ignoresStickiness === true;
+  const stages = [
+    trialsOfRestartLoops,
+    trialsOfRetries,
+    (draft: Draft): Trials => trialsOfAttachment(draft, { allowsReturn }),
+  ];
+  return planOf(stages.reduce((draft, stage) => runTrials(draft, stage(draft), place), place([])));
 }
 
 /** Whatever reads the state from the planner's input must give these to the scheduler. */
@@ -90,14 +97,14 @@ export function plannedState(cib: Cib, nowMs: number): ClusterState {
   return readState(cib, nowMs, assumptionsOf(cib));
 }
 
-function firstDraft(snapshot: Snapshot, unrestricted: Decision): Draft {
+function firstDraft(snapshot: Snapshot & Pick<Draft, "tried">, unrestricted: Decision): Draft {
   const mayPin = (node: NodeName): boolean =>
     unrestricted.state.haveQuorum && !isAtSystemShutdown(snapshot.cib, node);
   return draftOf({ ...snapshot, unrestricted, mayPin }, [], unrestricted);
 }
 
 function draftOf(
-  fixed: Snapshot & Pick<Draft, "unrestricted" | "mayPin">,
+  fixed: Snapshot & Pick<Draft, "tried" | "unrestricted" | "mayPin">,
   restrictions: readonly Restriction[],
   decision: Decision,
 ): Draft {
@@ -159,6 +166,8 @@ function planOf(draft: Draft): Plan {
     postponed: postponedResources(full, graph),
     heldProbes: heldProbes(full, graph),
     cycling: [...new Set(cycling.map(({ resource }) => resource))].sort(),
+    nextTries: nextTries(draft),
+    avoidedNodes: avoidedNodes(draft),
     looks: draft.facts.needsLooks ? planLooks(graph, draft) : [],
   };
 }

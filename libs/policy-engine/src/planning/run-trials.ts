@@ -2,6 +2,8 @@
 import type { ResourceId } from "@quorate/core";
 import { type Amendment, type Placements, placementsOf } from "@quorate/scheduler";
 import { topOf } from "../resource-state/related-resources.ts";
+import { type Interruption, placeKey } from "../snapshot/facts.ts";
+import { interruptionsIn } from "./rules/placement-cycles.ts";
 import type { Draft, Trial, Trials } from "./rules/rule.ts";
 
 type Alternatives = readonly Trial[];
@@ -11,7 +13,7 @@ const PLANS_MAX = 24;
 
 export function runTrials(
   base: Draft,
-  { wanted, guards }: Trials,
+  { wanted, guards, isGentle }: Trials,
   plan: (amendments: readonly Amendment[]) => Draft,
 ): Draft {
   // Usually all trials succeed together, so they begin as one batch
@@ -24,10 +26,18 @@ export function runTrials(
   for (let plans = 0; plans < PLANS_MAX && batches.length > 0; plans += 1) {
     const batch = batches.shift()!;
     const trials = [...kept, ...batch.map(([first]) => first!)];
-    const draft = plan([...trials.flatMap(({ amendments }) => amendments), ...guards]);
+    const draft = plan([
+      ...base.tried,
+      ...trials.flatMap(({ amendments }) => amendments),
+      ...guards,
+    ]);
     const after = placementsOf(draft.decision, []);
     const placed = new Set(trials.flatMap(({ resources }) => resources));
-    const harmed = new Set([...harmedResources(before, after, placed), ...newPins(base, draft)]);
+    const harmed = new Set([
+      ...harmedResources(before, after, placed),
+      ...newPins(base, draft),
+      ...(isGentle ? newInterruptions(base, draft) : []),
+    ]);
     const fails = ({ resources, isMet }: Trial): boolean =>
       resources.some((top) => harmed.has(top)) || !isMet(draft.decision, after);
     if (harmed.size === 0 && !trials.some(fails)) [best, kept] = [draft, trials];
@@ -64,6 +74,15 @@ function harmedResources(
     const isDragged = !placed.has(top) && was.promotedOn.some((node) => !promotedOn.includes(node));
     return hasFewer || isDragged ? top : [];
   });
+}
+
+/** Returns the resources that are interrupted only with the trials. */
+function newInterruptions(base: Draft, { decision, resources }: Draft): readonly ResourceId[] {
+  const keyOf = (step: Interruption): string => `${step.task} ${placeKey(step)}`;
+  const known = new Set(interruptionsIn(base.decision.graph.actions).map(keyOf));
+  return interruptionsIn(decision.graph.actions)
+    .filter((step) => !known.has(keyOf(step)))
+    .map(({ resource }) => topOf(resources, resource));
 }
 
 /** A new pin means that another rule forbids the move. */

@@ -1,7 +1,7 @@
 /** Predicts the planner's input once every action of a plan has succeeded. */
 import type { Cib, XmlElement } from "@quorate/cib";
 import type { WallMs } from "@quorate/core";
-import { isProbe } from "@quorate/executor";
+import { isProbe, isRetry } from "@quorate/executor";
 import { OCF_EXIT } from "@quorate/ocf";
 import {
   changeNodeState,
@@ -130,8 +130,10 @@ function historyAfter(
 /** The state machine forgets a failure with its fail count, unless the stop has failed too. */
 function withFailuresCleared(cib: Cib, { graph, state }: Plan): Cib {
   const unstopped = placesOf(state.failedOperations.filter(({ task }) => task === "stop"));
-  return graph.actions.reduce((cleared, { task, resource, node }) => {
-    if (task !== "clear_failcount" || resource === null || node === null) return cleared;
+  return graph.actions.reduce((cleared, action) => {
+    const { task, resource, node } = action;
+    const clears = task === "clear_failcount" || (task === "start" && isRetry(action));
+    if (!clears || resource === null || node === null) return cleared;
     if (unstopped.has({ resource, node })) return cleared;
     return withoutFailures(configuredId(resource), node)(cleared);
   }, cib);

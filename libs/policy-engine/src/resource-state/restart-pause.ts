@@ -8,6 +8,9 @@
 import type { MonotonicMs, NodeName, ResourceId, Time, WallMs } from "@quorate/core";
 import type { Action } from "@quorate/transition";
 import {
+  type FailureStreak,
+  LOOPING_FAILURES,
+  RAN_WELL_MS,
   type Replica,
   type ResourceOnNode,
   STARTING_TASKS,
@@ -107,6 +110,18 @@ export function waitingRestarts(replica: Replica, wallMs: WallMs): readonly Rest
       return decided === node && !activeOn(replica, resource).includes(node);
     })
     .toSorted((a, b) => (streakKey(a) < streakKey(b) ? -1 : 1));
+}
+
+/** Returns the restart loops that go on: the next restart is planned, or has yet to prove itself. */
+export function loopingRestarts(replica: Replica, wallMs: WallMs): readonly FailureStreak[] {
+  return [...replica.failureRows.values()]
+    .flatMap((streak) => currentStreak(replica, streak) ?? [])
+    .filter(({ resource, node, count, failedAtMs, startedAtMs }) => {
+      if (count < LOOPING_FAILURES) return false;
+      if (startedAtMs !== null) return wallMs - startedAtMs < RAN_WELL_MS;
+      const decided = replica.decisions.get(resource)?.at(-1)?.reason.to;
+      return decided === node && wallMs - failedAtMs < PAUSE_MAX_MS + RAN_WELL_MS;
+    });
 }
 
 export function pauseText({ resource, node, failures, untilMs, waitMs }: RestartPause): string {

@@ -84,6 +84,16 @@ export interface LostRole {
   readonly atMs: WallMs;
 }
 
+/** A failed start or promotion whose fail count stands. */
+export interface Retry extends Place {
+  /** When it is tried next and last, and until when a try may begin. Absent if it is not. */
+  readonly times?: {
+    readonly dueAtMs: WallMs;
+    readonly lastAtMs: WallMs;
+    readonly untilMs: WallMs;
+  };
+}
+
 /** The facts that follow from the holder ledger and its notes. */
 export interface LedgerFacts {
   readonly unreachable: readonly UnreachableNode[];
@@ -109,6 +119,9 @@ export interface Facts extends LedgerFacts {
   readonly lastPrimaries: readonly Place[];
   /** For a prediction: the starts that would fail, for a reason that the CIB does not show. */
   readonly failingStarts: readonly Place[];
+  readonly retries: readonly Retry[];
+  /** The copies that have failed soon after each start, and have not been started since. */
+  readonly restartLoops: readonly Place[];
 }
 
 export const NO_LEDGER_FACTS: LedgerFacts = {
@@ -130,6 +143,8 @@ const NO_FACTS: Facts = {
   lostRoles: [],
   lastPrimaries: [],
   failingStarts: [],
+  retries: [],
+  restartLoops: [],
 };
 const ATTRIBUTE = "quorate-facts";
 

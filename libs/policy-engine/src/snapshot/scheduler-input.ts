@@ -8,6 +8,7 @@ import { type Replica, asLost, changeNodeState, lastKnownCib } from "@quorate/re
 import { withoutFailedLeaving, withoutLeaveRequest } from "../node-state/leave-request.ts";
 import { withoutPrivateAttributes } from "../node-state/private-attributes.ts";
 import { listedCopies } from "./copy-facts.ts";
+import { failureFacts } from "./failure-facts.ts";
 import { NO_LEDGER_FACTS, withFacts, withNodeOutOfReach } from "./facts.ts";
 import { type DcView, type LedgerState, ledgerFacts, roleFacts } from "./ledger-facts.ts";
 import { withStoppedNodes } from "../node-state/stopped-nodes.ts";
@@ -38,7 +39,13 @@ export function editableInput(replica: InputState, dc: DcView | null = null): Ci
     dc?.disputed ?? [],
     dc?.found ?? [],
   );
-  const facts = { featureLevel, copies, ...ledgerFacts(replica, dc), ...roleFacts(replica) };
+  const facts = {
+    featureLevel,
+    copies,
+    ...ledgerFacts(replica, dc),
+    ...roleFacts(replica),
+    ...failureFacts(replica),
+  };
   return withFacts(withStoppedNodes(known, replica), facts);
 }
 

@@ -13,7 +13,7 @@ import {
   type ResourceId,
   type WallMs,
 } from "@quorate/core";
-import { type OperationResult, isFailure } from "@quorate/executor";
+import { type OperationResult, isFailure, isRetry } from "@quorate/executor";
 import { isFailureAtLevel } from "../state/failure-at-level.ts";
 import { hasFailedStart, isActiveOn } from "../state/resource-activity.ts";
 import { attributeEvents } from "../events/attribute-events.ts";
@@ -27,6 +27,7 @@ import {
   withFailedMonitor,
   withoutRecoveredFailures,
 } from "../state/failed-monitors.ts";
+import { endRetriedFailures, noteFailedStart } from "../state/failed-starts.ts";
 import { applyFenceRequest } from "../state/fence-request.ts";
 import { recordLedgerResult } from "../state/ledger-updates.ts";
 import { dropRecurring, isStateless, recordResult } from "../state/operation-history.ts";
@@ -114,6 +115,7 @@ function applyResult(
   if (failed) return [countFailure(replica, node, result, atMs)];
   forgetClearedFailure(replica, node, resource);
   endUnwatchedFailures(replica, node, [result]);
+  endRetriedFailures(replica, node, [result]);
   const events: EventDraft[] = [];
   const past: Readonly<
     Record<string, "started" | "stopped" | "promoted" | "demoted" | "migrated">
@@ -176,14 +178,17 @@ export function countFailure(
     values.set(`last-failure-${key}`, String(Math.floor(atMs / 1000)));
     return withTransientAttributes(state, values);
   });
-  return failureEvent(replica, node, result, { severity: "error", atMs });
+  noteFailedStart(replica, { node, atMs }, result);
+  // The outage has its alarm already, and an hour of retries must not fill a mailbox
+  const isRepeated = task === "start" && isRetry(result.operation);
+  return failureEvent(replica, node, result, { severity: isRepeated ? "info" : "error", atMs });
 }
 
 function failureEvent(
   { featureLevel }: Replica,
   node: NodeName,
   result: OperationResult,
-  { severity, atMs }: { readonly severity: "warning" | "error"; readonly atMs: WallMs },
+  { severity, atMs }: { readonly severity: EventDraft["severity"]; readonly atMs: WallMs },
 ): EventDraft {
   const { rc, status, exitReason, execMs } = result;
   const { resource, task, intervalMs, targetRc } = result.operation;

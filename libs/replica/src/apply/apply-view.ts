@@ -41,6 +41,7 @@ import {
 } from "../state/failed-monitors.ts";
 import { withoutFenceRequest } from "../state/fence-request.ts";
 import { historiesOf, markRejoined } from "../state/reported-history.ts";
+import { endRetriedFailures } from "../state/failed-starts.ts";
 import { endUnwatchedFailures } from "../state/unwatched-failures.ts";
 import { isPresumed, isUnverified } from "../state/unverified-history.ts";
 import { absentFrom } from "../state/inactive-on-lost-node.ts";
@@ -189,6 +190,7 @@ export function applyJoined(
       : joined;
   });
   endUnwatchedFailures(replica, node, current.history);
+  endRetriedFailures(replica, node, current.history);
   if (replica.featureLevel >= OUTAGE_EVENTS_LEVEL) forgetUndisplaced(replica, node);
   if (crmdBefore === "online") return { events: failures, error: null };
   return {

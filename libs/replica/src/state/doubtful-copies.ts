@@ -39,6 +39,7 @@ const DOUBTS_BY_RULE: Partial<Record<Blocking, Doubt>> = {
   "rejected-start": { isUnexpected: true, blocks: null, followsStart: "rejected" },
   "failed-probe": { isUnexpected: true, blocks: null },
   "never-ran": { isUnexpected: true, blocks: null, followsStart: "failed" },
+  "failed-retry": { isUnexpected: true, blocks: null, followsStart: "failed" },
   "fenced-before": { isUnexpected: true, blocks: null, followsStart: "failed" },
 };
 

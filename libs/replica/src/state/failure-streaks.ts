@@ -6,20 +6,28 @@
 import { attribute, children, digestElement } from "@quorate/cib";
 import { FAILURE_COUNTING_LEVEL, type NodeName, type ResourceId, type WallMs } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
+import { hasFailCount } from "./failed-monitors.ts";
 import type { FailureStreak, Replica } from "./replica.ts";
 import { configuredId, resourceIndex } from "./resource-index.ts";
+import { nodeState } from "./status-section.ts";
 
 /**
  * If a resource has run without failure for this long, its next failure restarts the count of
  * consecutive failures.
  */
-const RAN_WELL_MS = 30_000;
+export const RAN_WELL_MS = 30_000;
 
 /**
  * If the previous failure is at least this old, a new failure restarts the count of consecutive
  * failures.
  */
 const FORGOTTEN_MS = 10 * 60_000;
+
+/**
+ * After this many failures in a row, the last of them a monitor's, the copy is noted as a restart
+ * loop until it is started there again. The note outlasts the count, and a change of the resource.
+ */
+export const LOOPING_FAILURES = 3;
 
 export const STARTING_TASKS: ReadonlySet<string> = new Set(["start", "promote"]);
 
@@ -46,6 +54,7 @@ export function noteResult(
   const key = streakKey(place);
   const streak = currentStreak(replica, place);
   if (!failed) {
+    if (begins) replica.notes.restartLoops.delete(key);
     if (begins && streak !== null) replica.failureRows.set(key, { ...streak, startedAtMs: atMs });
     return;
   }
@@ -61,6 +70,8 @@ export function noteResult(
   const bootId = replica.nodes.get(node)?.bootId ?? null;
   const definition = definitionOf(replica, resource);
   const count = continues ? streak.count + 1 : 1;
+  if (!begins && count >= LOOPING_FAILURES) replica.notes.restartLoops.set(key, place);
+  else replica.notes.restartLoops.delete(key);
   replica.failureRows.set(key, {
     ...place,
     bootId,
@@ -83,6 +94,14 @@ export function forgetFailures(
   for (const [key, streak] of replica.failureRows) {
     if (matches(streak.resource) && (node === null || node === streak.node))
       replica.failureRows.delete(key);
+  }
+}
+
+/** Call after a command that may have cleared fail counts. */
+export function pruneRestartLoops({ cib, notes: { restartLoops } }: Replica): void {
+  for (const [key, { resource, node }] of restartLoops) {
+    const state = nodeState(cib, node);
+    if (state === null || !hasFailCount(state, resource)) restartLoops.delete(key);
   }
 }
 

@@ -4,7 +4,7 @@
  * they need no feature level. Source: docs/internals/interlock.md.
  */
 import type { BootId, NodeName, ResourceId, WallMs } from "@quorate/core";
-import type { Blocking, Operation } from "@quorate/executor";
+import type { Blocking, Operation, StartFailure } from "@quorate/executor";
 import type { FormerOrder } from "./former-orders.ts";
 
 export interface Place {
@@ -96,6 +96,26 @@ export interface LastRoles {
   readonly primaryNode?: NodeName;
 }
 
+/** The last failed start or promotion of a resource on a node. See failed-starts.ts. */
+export interface FailedStart extends Place {
+  readonly bootId: BootId | null;
+  readonly task: string;
+  readonly kind: StartFailure;
+  readonly beganAtMs: WallMs;
+  readonly failedAtMs: WallMs;
+  /** True if the cluster has tried this node again by itself. */
+  readonly isRetry: boolean;
+}
+
+export interface FailedStarts {
+  /** The role without which the primitive does not serve. */
+  readonly role: "started" | "promoted";
+  /** The retries count from this time: that of the last failure that was not itself a retry. */
+  readonly sinceMs: WallMs;
+  /** Oldest first. Never empty. */
+  readonly failures: readonly FailedStart[];
+}
+
 /** See used-copies.ts. */
 export interface UsedInBoot {
   readonly bootId: BootId | null;
@@ -133,6 +153,10 @@ export interface LedgerNotes {
   /** The primitives for whose failed stop a node was fenced, and that have not run since. */
   readonly fencedStops: Set<ResourceId>;
   readonly used: Map<NodeName, UsedInBoot>;
+  /** By primitive. */
+  readonly failedStarts: Map<ResourceId, FailedStarts>;
+  /** By resource and node. See failure-streaks.ts. */
+  readonly restartLoops: Map<string, Place>;
 }
 
 type Entries<V> = readonly (readonly [string, V])[];
@@ -158,6 +182,8 @@ export interface StoredNotes {
   readonly rebooted: readonly NodeName[];
   readonly fencedStops: readonly ResourceId[];
   readonly used: Entries<{ readonly bootId: BootId | null; readonly ids: readonly ResourceId[] }>;
+  readonly failedStarts: Entries<FailedStarts>;
+  readonly restartLoops: Entries<Place>;
 }
 
 export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
@@ -182,6 +208,8 @@ export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
     lostCopies: new Map(stored.lostCopies),
     rebooted: new Set(stored.rebooted),
     fencedStops: new Set(stored.fencedStops),
+    failedStarts: new Map(stored.failedStarts),
+    restartLoops: new Map(stored.restartLoops),
     used: new Map(
       stored.used?.map(([node, { bootId, ids }]) => [node, { bootId, primitives: new Set(ids) }]),
     ),
@@ -206,6 +234,8 @@ export function storedNotes({
   rebooted,
   fencedStops,
   used,
+  failedStarts,
+  restartLoops,
 }: LedgerNotes): StoredNotes {
   return {
     formerOrders,
@@ -226,6 +256,8 @@ export function storedNotes({
     lostCopies: [...lostCopies],
     rebooted: [...rebooted],
     fencedStops: [...fencedStops],
+    failedStarts: [...failedStarts],
+    restartLoops: [...restartLoops],
     used: Array.from(used, ([node, { bootId, primitives }]) => [
       node,
       { bootId, ids: [...primitives] },

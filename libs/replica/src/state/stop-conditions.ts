@@ -8,6 +8,7 @@ import { type Blocking, isRejection } from "@quorate/executor";
 import { OCF_EXIT, meansActive } from "@quorate/ocf";
 import type { CopySource } from "./copy-state.ts";
 import { doubtfulCopy } from "./doubtful-copies.ts";
+import { hasFailedRetry } from "./failed-starts.ts";
 import { holderDefinition } from "./holder-definitions.ts";
 import type { DoubtfulCopy, Place } from "./ledger-notes.ts";
 import type { Replica } from "./replica.ts";
@@ -20,8 +21,9 @@ const HARMLESS_STOPS: readonly number[] = [OCF_EXIT.ok, OCF_EXIT.neverRun, OCF_E
 /** An older DC would neither repeat a deferred stop, nor read a list of conditions. */
 export function stopConditions(source: CopySource, place: Place): readonly Blocking[] {
   const doubt = doubtfulCopy(source, place);
-  const rejectedOrRechecked = doubt?.blocks == null ? [] : [doubt.blocks];
-  if (source.featureLevel < FAILED_STOP_LEVEL) return rejectedOrRechecked;
+  const noted: Blocking[] = doubt?.blocks == null ? [] : [doubt.blocks];
+  if (source.featureLevel < FAILED_STOP_LEVEL) return noted;
+  if (hasFailedRetry(source, place)) noted.push("failed-retry");
   const last = lastFailure(source, place);
   const lastStart = last?.isRejected === true ? "rejected" : "failed";
   const start = doubt?.followsStart ?? (last?.task === "start" ? lastStart : undefined);
@@ -31,7 +33,7 @@ export function stopConditions(source: CopySource, place: Place): readonly Block
   // The notes may lack what has run before an upgrade, so the copy's own history must agree
   const hasFailed = (doubt ?? start) !== undefined || isRejectedProbe || last?.task === "demote";
   const isUnseen = hasFailed && holderDefinition(source, place) === undefined;
-  if (!isUnseen) return rejectedOrRechecked;
+  if (!isUnseen) return noted;
   const found: Partial<Record<Blocking, boolean>> = {
     "never-ran": !hasRun(source, place.resource),
     "rejected-start": start === "rejected",
@@ -41,7 +43,7 @@ export function stopConditions(source: CopySource, place: Place): readonly Block
       (start !== undefined && callsElsewhere(source, place).some(mayCostNode)),
   };
   const names = Object.keys(found) as Blocking[];
-  return [...rejectedOrRechecked, ...names.filter((name) => found[name])];
+  return [...noted, ...names.filter((name) => found[name])];
 }
 
 /**

@@ -14,6 +14,8 @@ import {
 import { noteDoubt, noteProbe, pruneDoubts, pruneInconclusive } from "./doubtful-copies.ts";
 import { pruneEarlierDevices } from "./earlier-devices.ts";
 import { noteMigration, pruneFailedMigrations } from "./failed-migrations.ts";
+import { pruneFailedStarts } from "./failed-starts.ts";
+import { pruneRestartLoops } from "./failure-streaks.ts";
 import { formerOrdersAfter } from "./former-orders.ts";
 import { noteDefinition, pruneDefinitions } from "./holder-definitions.ts";
 import { noteDisk, pruneLastDisks } from "./last-disks.ts";
@@ -66,6 +68,7 @@ export function updateNotes(replica: Replica, command: Command, before: Cib): vo
   pruneFailedMigrations(replica);
   pruneLostCopies(replica);
   pruneInconclusive(replica);
+  pruneRestartLoops(replica);
   if (!PRUNING.has(command.kind)) return;
   pruneDoubts(replica);
   pruneDefinitions(replica);
@@ -73,6 +76,7 @@ export function updateNotes(replica: Replica, command: Command, before: Cib): vo
   pruneDiskRecords(replica);
   pruneCrashes(replica);
   pruneUses(replica);
+  pruneFailedStarts(replica);
   if ("atMs" in command) pruneLastRoles(replica, command.atMs);
 }
 

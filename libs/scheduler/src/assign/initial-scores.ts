@@ -8,7 +8,7 @@ import { applyLocations } from "../constraints/location.ts";
 import { placedParts } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, Resource } from "../model/working-types.ts";
-import { cloneOf, guestOf, leavesOf, mayChange } from "../model/resource.ts";
+import { cloneOf, displayId, guestOf, leavesOf, mayChange } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import { addScores, INFINITY } from "../model/score.ts";
 import { countsFailures, effectiveFailCount } from "../read/history/fail-counts.ts";
@@ -55,7 +55,7 @@ function addStickiness(cluster: Cluster, leaf: Resource): void {
  * the whole clone.
  */
 function banByThreshold(cluster: Cluster, leaf: Resource, node: Node): void {
-  if (findClear(leaf, node)) return;
+  if (findClear(leaf, node) || cluster.amended.of(node.name, displayId(leaf)).isOverlooked) return;
   const text = thresholdReached(cluster, leaf, node);
   if (text !== null)
     addNodeScore(

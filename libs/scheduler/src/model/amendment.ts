@@ -14,11 +14,12 @@ export interface Amendment {
    * `assumeStopped` and `assumeActive` overrule the copy's history, including its parameters.
    * A copy that is assumed to be stopped can still get a `stop`, which affects no other resource.
    * A `recheck` is a `probe` that also precedes a restart for new parameters, and the fencing for a
-   * failed monitor. `fence` has the copy's node fenced.
+   * failed monitor. `fence` has the copy's node fenced. With `overlook`, neither the copy's failed
+   * start or promotion nor its fail count bans it from the node.
    */
   readonly kind:
     | ("stop" | "demote" | "pin" | "ban" | "ban-promotion" | "prefer" | "beside-part")
-    | ("assumeStopped" | "assumeActive" | "probe" | "recheck" | "fence");
+    | ("assumeStopped" | "assumeActive" | "probe" | "recheck" | "fence" | "overlook");
   /** The id that the copy's actions have. A ban or preference may name any configured resource. */
   readonly resource: ResourceId;
   readonly node: NodeName;

@@ -60,6 +60,8 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
     text: "failed probes, migrations and custom actions count, and keep their reasons",
   },
   { id: "failed-start", text: "after a failed start the role is Unknown, not Started" },
+  { id: "restart-loops", text: "a daemon that fails soon after each start moves to another node" },
+  { id: "retries", text: "a start that has failed on every node is tried again for 10 minutes" },
   {
     id: "reload",
     text: "a resource can reload after a probe too, and a failed reload restarts it in place",

@@ -8,6 +8,7 @@ import {
   resourcesNamedBy,
 } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
+import { isRetry } from "@quorate/executor";
 import { limitOf } from "@quorate/interlock";
 import { type Replica, configuredId, holdersOf, nodeAttribute } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
@@ -18,7 +19,8 @@ import { failedResources, gainingResources } from "./recovered-resources.ts";
 
 /**
  * Returns a test for the first resource of a stack. It is true for:
- * - a recovery, but not for a start that follows a client's change, as after `enable`;
+ * - a recovery, but not for a start that follows a client's change, as after `enable`, or for
+ *   a retry;
  * - the demotion of a primary too many;
  * - a move that an attribute such as `pingd` may have caused;
  * - the stops of a machine that shuts down.
@@ -33,6 +35,9 @@ export function urgentStacks(
   const gaining = gainingResources(graph).filter(
     (id) => !followsChange || isFencing || replica.displaced.has(topOf(replica, id)),
   );
+  const retried = graph.actions
+    .filter(isOperation)
+    .filter((action) => action.task === "start" && isRetry(action));
   // The dependents of a recovered clone are in other stacks, and its recovery waits for their stops
   const setOf = mandatorySets(replica);
   const placedByRules = new Set(
@@ -59,6 +64,7 @@ export function urgentStacks(
       setOf(topOf(replica, id)),
     ),
   );
+  for (const { resource } of retried) urgent.delete(setOf(topOf(replica, resource)));
   return (top) => urgent.has(setOf(top));
 }
 

@@ -25,6 +25,7 @@ import { orderNestedGuests } from "./nested-guests.ts";
 import { suspendPingCycles } from "./ping-cycles.ts";
 import { markPinnedMonitors } from "./pinned-monitors.ts";
 import { pinsOfCycling } from "./placement-cycles.ts";
+import { markRetries, overlookBegunRetries } from "./retried-starts.ts";
 import type { FactRule, GraphRule, PlacementRule } from "./rule.ts";
 import { gatherPartners } from "./scattered-partners.ts";
 import { limitLastMigrations, stopsBeforeDeadline } from "./shutdown-deadline.ts";
@@ -51,6 +52,7 @@ export const FACT_RULES: readonly FactRule[] = [
   bansFromUnresponsive,
   bansBesideUnconfirmed,
   bansOfFailingStarts,
+  overlookBegunRetries,
   preferFormerPrimaries,
   suspendPingCycles,
 ];
@@ -83,6 +85,7 @@ export const PLACEMENT_RULES: readonly PlacementRule[] = [
 export const GRAPH_RULES: readonly GraphRule[] = [
   completeClones,
   markRechecks,
+  markRetries,
   markPinnedMonitors,
   markStopsBesideUsers,
   orderNestedGuests,

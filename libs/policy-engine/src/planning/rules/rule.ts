@@ -35,6 +35,8 @@ export interface Restriction extends Amendment {
 
 /** One run of the scheduler. */
 export interface Draft extends Snapshot {
+  /** The amendments of the trials that this draft includes. */
+  readonly tried: readonly Amendment[];
   /** The first run, before any rule has restricted it. */
   readonly unrestricted: Decision;
   /** The restrictions under which the scheduler has made `decision`. */
@@ -63,6 +65,8 @@ export interface Trials {
   readonly wanted: readonly (readonly Trial[])[];
   /** These apply with any trial, and keep it from displacing another service to a worse node. */
   readonly guards: readonly Amendment[];
+  /** True if a trial may not even stop, move or demote a copy. */
+  readonly isGentle?: true;
 }
 
 /** Values that travel with an operation to its executor. */

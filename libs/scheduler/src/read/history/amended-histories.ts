@@ -11,6 +11,7 @@ interface Amended {
   assumed?: "assumeStopped" | "assumeActive";
   probe?: "probe" | "recheck";
   isBesidePart?: true;
+  isOverlooked?: true;
 }
 
 /** An assumed entry has no parameters and no time. */
@@ -23,6 +24,7 @@ export class AmendedHistories {
     for (const { kind, resource, node } of amendments) {
       if (kind === "probe" || kind === "recheck") this.#at(node, resource).probe = kind;
       else if (kind === "beside-part") this.#at(node, resource).isBesidePart = true;
+      else if (kind === "overlook") this.#at(node, resource).isOverlooked = true;
       else if (kind === "assumeStopped" || kind === "assumeActive")
         this.#at(node, resource).assumed = kind;
     }

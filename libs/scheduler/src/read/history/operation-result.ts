@@ -9,7 +9,7 @@ import { requestAction } from "../../actions/find-or-create-action.ts";
 import { bundleOf } from "../../model/bundle.ts";
 import { canFence } from "../../model/cluster.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
-import { cloneOf } from "../../model/resource.ts";
+import { cloneOf, displayId } from "../../model/resource.ts";
 import { parseRole, rank } from "../../model/role.ts";
 import type { Role } from "../../types.ts";
 import { checkExpiry } from "./failure-expiry.ts";
@@ -54,6 +54,7 @@ const WITHOUT_STATE: ReadonlySet<string> = new Set(["notify", "meta-data", "canc
 
 export function applyOperation(replay: Replay, entry: HistoryEntry): void {
   if (WITHOUT_STATE.has(entry.task)) return;
+  if (isOverlooked(replay, entry)) return;
   const { cluster, resource, node } = replay;
   const maskable =
     bundleOf(resource) === null &&
@@ -87,6 +88,11 @@ export function applyOperation(replay: Replay, entry: HistoryEntry): void {
     return;
   }
   byStatus(replay, entry, outcome);
+}
+
+function isOverlooked({ cluster, resource, node }: Replay, { id, task }: HistoryEntry): boolean {
+  if ((task !== "start" && task !== "promote") || !id.endsWith("_last_failure_0")) return false;
+  return cluster.amended.of(node.name, displayId(resource)).isOverlooked === true;
 }
 
 /** Normalizes the exit code and status, whose meaning depends on the operation. */
