@@ -30,12 +30,12 @@ export const FAILED_STOP_RULES: readonly FailedStopRule[] = [
     needsRejection: true,
     result: "blocked",
   },
-  { name: "failed-retry", about: "the stop follows a failed retry", result: "blocked" },
   {
     name: "rejected-start",
     about: "the node had no copy, and the agent has rejected the start",
     result: "probed",
   },
+  { name: "failed-retry", about: "the stop follows a failed retry", result: "blocked" },
   { name: "always", about: "the doubt began with a maintenance", result: "blocked" },
   { name: "failed-probe", about: "only a failed probe suggests the copy", result: "deferred" },
   {
