@@ -22,6 +22,7 @@ Each line has a command of \`quorate\`, its purpose and its options. \`quorate C
 with examples. \`man quorate\` has all of that help, and Pacemaker's equivalents. [Errors](errors.md) lists the exit codes.
 
 Every command takes \`-h, --help\`, and \`--connect ADDRESS\` for [another node or cluster](../security.md#control-from-elsewhere).
+Each takes \`--output-as\` too, unless it only groups others or is marked "no formats".
 \`quorate --version\` prints the version.
 `;
 
@@ -35,9 +36,11 @@ export function commandsPage(): string {
 function lineOf(command: Command): string {
   const names = [pathOf(command), ...command.aliases()].map(code).join(" or ");
   const [purpose] = command.description().split(/\.?\n|\. (?=[A-Z])/);
-  const options = command.options
-    .filter(({ hidden }) => !hidden)
-    .map(({ short, long }) => code([short, long].filter(Boolean).join(", ")));
+  const visible = command.options.filter(({ hidden }) => !hidden);
+  const own = visible.filter(({ long }) => long !== "--output-as");
+  const options = own.map(({ short, long }) => code([short, long].filter(Boolean).join(", ")));
+  const isGroup = command.commands.length > 0 && visible.length === 0;
+  if (own.length === visible.length && !isGroup) options.push("no formats");
   return `- ${names}: ${purpose}${options.length === 0 ? "" : ` (${options.join(", ")})`}\n`;
 }
 

@@ -17,7 +17,11 @@ test("the index names every command and option of the help", () => {
     const line = lines.find((one) => one.startsWith(`- \`${path}\``));
     if (line === undefined) return [path];
     const options = Array.from(section.matchAll(/^ {2}(?:-\w, )?(--[\w-]+)/gm), ([, name]) => name);
-    return options.filter((name) => !line.includes(`${name}\``)).map((name) => `${path} ${name}`);
+    const isGroup = lines.some((one) => one.startsWith(`- \`${path} `));
+    const hasFormats = options.includes("--output-as");
+    if ((hasFormats || !isGroup) && hasFormats === line.includes("no formats")) return [path];
+    const own = options.filter((name) => name !== "--output-as");
+    return own.filter((name) => !line.includes(`${name}\``)).map((name) => `${path} ${name}`);
   });
   expect(missing).toEqual([]);
   expect(sections.length).toBeGreaterThan(100);

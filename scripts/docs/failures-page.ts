@@ -92,15 +92,14 @@ One node gets a fault that nobody repairs, and then a service crashes. The servi
 tables, or your [recipients](../alerts.md) get an alarm that says what to do. It never runs twice, no second instance is
 promoted, and no healthy node is switched off unless the table says so.
 
-The *active* node runs the service. A *restart* leaves the service on its node, and a *failover* moves it after a fencing.
+"The same" repeats the cell on its left. The *active* node runs the service. A *restart* leaves the service on its node, and a *failover* moves it after a fencing.
 A fault of a witness delays nothing. Network faults affect the traffic between the nodes; the fence devices and the
 recipients remain reachable. With SBD, the fence device is the shared disks.
 
 A program that *keeps crashing* lives for up to 3 s. The node of such an executor is lost 12 s, or T if that is longer, after the fifth
 restart; the DC's node after the eighth. For this fault, the limits below count from that restart. There is only
 [the problem \`executor\`](problems.md) if each process lives for 5 s, if several nodes are affected, or if
-[a failover would not help](../adr/0034-liveness-record.md#crash-loops): the quorum needs the node, one of its services would run
-nowhere else, or a node was fenced for this reason in the last hour. The last two do not delay the failover of a known failure.
+[a failover would not help](../adr/0034-liveness-record.md#crash-loops).
 
 The times are upper limits from the crash, for a service that is monitored every 10 s and starts at once. Add your
 service's own stop and start. [benchmarks.md](../benchmarks.md#failover) has typical times, and \`quorate budget\` the limits of
@@ -159,11 +158,13 @@ function boundText({ waits, plusMs }: Expectation["bound"]): string {
 function roomTable(): string {
   const rows = ROOM_FAULT_IDS.map((fault) => [
     ROOM_FAULTS[fault],
-    ...(["1+1+witness-bmc", "1+1+witness-watchdog"] as const).map((shape) => {
-      const { outcome, bound, off } = roomExpectationOf({ fault, shape });
-      const result = outcome === "alarm" ? OUTCOMES.alarm : outcome;
-      return `${result} within ${boundText(bound)}${ROOMS_OFF[off]}`;
-    }),
+    ...withoutRepeats(
+      (["1+1+witness-bmc", "1+1+witness-watchdog"] as const).map((shape) => {
+        const { outcome, bound, off } = roomExpectationOf({ fault, shape });
+        const result = outcome === "alarm" ? OUTCOMES.alarm : outcome;
+        return `${result} within ${boundText(bound)}${ROOMS_OFF[off]}`;
+      }),
+    ),
   ]);
   return markdown([["fault", "with BMCs only", "with watchdogs too, if W is below F"], ...rows]);
 }
@@ -175,7 +176,7 @@ function faultTable(table: Table): string {
     (cell) => cell.shape === shapes[0] && cell.victim === "active" && !followsBaseline(cell, table),
   );
   const outcomesOf = (cell: Cell): readonly string[] => [
-    ...columns.map(([, [victim]]) => outcomeText({ ...cell, victim: victim! })),
+    ...withoutRepeats(columns.map(([, [victim]]) => outcomeText({ ...cell, victim: victim! }))),
     SWITCHED_OFF[expectationOf(cell).mayBeOff],
   ];
   const groups = Map.groupBy(cells, (cell) => outcomesOf(cell).join());
@@ -199,6 +200,11 @@ function followsBaseline(cell: Cell, { baseline, columns }: Table): boolean {
       boundText(own.bound) === boundText({ ...bound, waits })
     );
   });
+}
+
+/** Shortens each cell that equals the one on its left. */
+function withoutRepeats(cells: readonly string[]): readonly string[] {
+  return cells.map((cell, index) => (cell === cells[index - 1] ? "the same" : cell));
 }
 
 function faultsText(cells: readonly Cell[]): string {

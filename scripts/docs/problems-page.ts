@@ -14,7 +14,8 @@ single problem, for up to 5 minutes after it was last seen. A problem is not rep
 it, or while its node is lost. A clone that is starting first gets its start timeout and four monitor intervals for its
 promotion, 5 minutes at most.
 
-Where rolling work waits for a condition, \`quorate wait healthy\` does too, both without the delay.
+You can [accept](../health.md#accept-a-deliberate-state) an "acceptable" warning.
+If a condition "holds work", rolling work and \`quorate wait healthy\` wait for it, without the delay.
 `;
 
 const SECTIONS = {
@@ -55,10 +56,10 @@ function rowOf(name: string): string {
   const terms = [
     graceMs === undefined ? severity : `${severity} after ${durationText(graceMs)}`,
     delayMs > 3_000 && graceMs === undefined && `delay ${delayMs / 1_000} s`,
-    accept && "can be accepted",
+    accept && "acceptable",
     accept === "deliberate" && "deliberate",
     isAdvisory && "not in the verdict",
-    blocksWork && "rolling work waits",
+    blocksWork && "holds work",
     hasOwnEvents && "no `cluster.problem`",
   ];
   return `| \`${name}\` | ${terms.filter(Boolean).join("; ")} | ${about ?? summary} |`;

@@ -51,7 +51,7 @@ Compared with Pacemaker 2.1, each flag works, differs as described, or is refuse
 purpose of each flag, and marks those that have no effect. In the sources, \`scripts/tool-calls/calls.md\` lists every call that
 Debian's agents, DRBD, monitoring and shells make.
 
-These flags differ in the same way in many tools:
+The sections leave out these flags, which most tools have, where they differ as follows:
 
 `;
 
@@ -73,10 +73,6 @@ function toolSection({ name, about, flags: table }: CrmTool): string {
   );
   const parts = [
     ["works", (flags: readonly ToolFlag[]) => `Works: ${spellings(flags)}.\n`],
-    [
-      "common",
-      (flags: readonly ToolFlag[]) => `Differs [as above](#flags): ${spellings(flags)}.\n`,
-    ],
     ["differs", (flags: readonly ToolFlag[]) => `Differs:\n\n${noteLines(flags)}`],
     ["refused", (flags: readonly ToolFlag[]) => `Refused:\n\n${noteLines(flags)}`],
   ] as const;
