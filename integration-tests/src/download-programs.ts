@@ -1,5 +1,6 @@
 /** Downloads what the test files of a run need, because no mirror is reachable in a namespace. */
 import { findDebianProgram } from "@quorate/fixtures/debian-programs";
+import { installation } from "@quorate/fixtures/installation";
 import { findFencePrograms } from "./fence-agents/programs.ts";
 import { findAlertSamples } from "./testbed/alert-samples.ts";
 import { findDrbdFiles } from "./testbed/drbd-programs.ts";
@@ -7,12 +8,19 @@ import { findFirstClusterPrograms } from "./testbed/find-legacy-cib-test-files.t
 import { findPostgres } from "./testbed/postgres-programs.ts";
 import { findOutsideClients } from "./testbed/outside-clients.ts";
 import { findPythonGrpc } from "./testbed/python-grpc.ts";
+import { findTrixieAgents } from "./testbed/resource-agents.ts";
 import { findRebuiltModules } from "./uml/machines/rebuilt-modules.ts";
 
 type Download = () => Promise<unknown>;
 
 /** The downloads, by the beginning of a test file's path. */
 const DOWNLOADS: Readonly<Record<string, readonly Download[]>> = {
+  "src/agents/failure-causes.": [
+    () => findTrixieAgents(installation.cacheDir),
+    program("lvm", "lvm2"),
+    program("mdadm"),
+    program("cryptsetup", "cryptsetup-bin"),
+  ],
   "src/agents/filesystem-agents.": [program("mkfs.btrfs", "btrfs-progs")],
   "src/alert-agents.": [findAlertSamples],
   "src/console/health.": [program("prometheus")],

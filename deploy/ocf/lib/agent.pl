@@ -76,11 +76,19 @@ sub is_true {
     return $text =~ /^(?:yes|true|1|ja|on)\z/i;
 }
 
-# Exits with $code. `quorate status` shows the reason.
+# Exits with $code. `quorate status` shows the reason. $cause is optional; see report_cause.
 sub finish {
-    my ($code, $reason) = @_;
+    my ($code, $reason, $cause) = @_;
+    report_cause($cause) if defined $cause;
     print STDERR "ocf-exit-reason:$reason\n" if defined $reason;
     exit $code;
+}
+
+# Tells the cluster why a start or promotion fails, which limits its retries: 'refusal' if a person
+# must act, 'timeout' if time has run out, or 'disk' if a disk is absent or unreadable.
+sub report_cause {
+    my ($cause) = @_;
+    syswrite STDOUT, "quorate-failure: $cause\n";
 }
 
 sub log_line {

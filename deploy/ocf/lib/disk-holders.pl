@@ -86,7 +86,8 @@ sub becomes_false {
 
 sub report_holder {
     my ($disk, $holder) = @_;
-    finish(held_code(), "$disk->{source} is unmounted here, but $holder still has it mounted");
+    finish(held_code(), "$disk->{source} is unmounted here, but $holder still has it mounted",
+        'refusal');
 }
 
 # Returns the exit code for a disk that is in use on this node. A look ignores a plain error.
@@ -107,7 +108,7 @@ sub is_held {
     # Device-mapper, md and DRBD claim a disk exclusively, which they cannot while it is mounted.
     return 0 if names_in(block_device($mount) . '/holders');
     return has_active_file_system($mount) if !-e $mount->{source};
-    my ($code) = in_time("device $mount->{source}", sub { is_claimed($mount) });
+    my ($code) = read_in_time($mount->{source}, sub { is_claimed($mount) });
     return $code;
 }
 

@@ -31,13 +31,12 @@ sub require_grant {
     unlink report_file(), number_file();
     my $report = '';
     if ($is_prepared || may_have_signature($device)) {
-        my $run = sub { in_time("device $device", @_) };
+        my $run = sub { read_in_time($device, @_) };
         $run->('blockdev', '--flushbufs', $device) if !$is_prepared;
         $report = describe_disk($device, parameter('fstype'), $run, wants_read_only());
     }
     my $granted = manager_says('quorate_disk');
-    finish($OCF_ERR_GENERIC, "blkid cannot identify a file system on $device")
-        if !defined $report && ($granted ne '' || required_uuid() ne '');
+    refuse_unidentified($device) if !defined $report && ($granted ne '' || required_uuid() ne '');
     require_same_disk($OCF_ERR_INSTALLED, $device, $report);
     return '' if !length $report;
     my $is_granted = $granted eq '' || $granted eq $report;
@@ -45,6 +44,13 @@ sub require_grant {
     print_report($report) if !$is_granted || !minimum_number();
     return $report if $is_granted;
     finish($OCF_OTHER_DISK, "the cluster has yet to allow the file system on $device");
+}
+
+# blkid finds as little on a dead disk as on an empty one.
+sub refuse_unidentified {
+    my ($device) = @_;
+    finish($OCF_ERR_GENERIC, "blkid cannot identify a file system on $device",
+        can_read_block($device) ? 'refusal' : 'disk');
 }
 
 # Exits with $code if the file system lacks the UUID that the cluster requires. undef is no report.
@@ -55,7 +61,7 @@ sub require_same_disk {
     my $found = $report =~ /^uuid=(\S+)/ ? $1 : $unreported_uuid;
     return if $found eq $wanted;
     finish($code, "$device has another file system (" . ($found eq '' ? 'no UUID' : "UUID $found")
-        . ') than ' . base_name() . " has last had (UUID $wanted). " . disk_remedy());
+        . ') than ' . base_name() . " has last had (UUID $wanted). " . disk_remedy(), 'refusal');
 }
 
 sub required_uuid {
@@ -107,7 +113,7 @@ sub verify_for_monitor {
 sub verify_for_adoption {
     my ($mount) = @_;
     my $report = report_mount($mount);
-    finish($OCF_ERR_GENERIC, "blkid cannot identify a file system on $mount->{source}")
+    refuse_unidentified($mount->{source})
         if !defined $report && (required_uuid() ne '' || minimum_number());
     require_same_disk($OCF_ERR_GENERIC, $mount->{source}, $report);
     renew_number($mount, $report // '', 0);

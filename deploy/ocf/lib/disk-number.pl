@@ -21,11 +21,11 @@ sub renew_number {
     my $limit_ms = $minimum ? left_ms() : least(left_ms(), $WRITE_MS);
     my ($found, $error) = read_number($mount, sub { in_child($limit_ms, @_) });
     my $is_older = defined $found && $found < $minimum;
-    finish($OCF_ERR_INSTALLED, older_copy($mount, $found))
+    finish($OCF_ERR_INSTALLED, older_copy($mount, $found), 'refusal')
         if $is_older && $is_new && undo_mount($mount);
     print_report($report);
-    finish($OCF_ERR_GENERIC, older_copy($mount, $found)) if $is_older;
-    finish($OCF_ERR_GENERIC, "the start number on $mount->{source} cannot be read: $error")
+    finish($OCF_ERR_GENERIC, older_copy($mount, $found), 'refusal') if $is_older;
+    finish($OCF_ERR_GENERIC, "the start number on $mount->{source} cannot be read: $error", 'refusal')
         if !defined $found && $minimum;
     return if !defined $found;
     keep_number($mount, $found);

@@ -23,7 +23,7 @@ sub refuse_disk_programs {
         next if becomes_false($until_ms, sub { @pids = exclusive_users($disk) });
         my $names = join(', ', map { process_name($_) } @pids);
         finish($code, "$disk->{source} is in use by $names: wait until that has ended, "
-            . 'then run `quorate resource cleanup ' . base_name() . '`');
+            . 'then run `quorate resource cleanup ' . base_name() . '`', 'refusal');
     }
 }
 

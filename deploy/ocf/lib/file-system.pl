@@ -199,8 +199,8 @@ sub start {
     return adopt($mounts[-1]) if @mounts;
     refuse_mounted_disk($directory);
     my ($below) = grep { is_within($_->{directory}, $directory) } read_mounts();
-    finish($OCF_ERR_GENERIC, "a mount on $directory would hide the one on $below->{directory}")
-        if defined $below;
+    finish($OCF_ERR_GENERIC, "a mount on $directory would hide the one on $below->{directory}",
+        'refusal') if defined $below;
 
     my ($device, $is_disk, $report) = identify_device();
     check_disk($device) if $is_disk && needs_fsck();
@@ -252,15 +252,16 @@ sub require_owner {
     my ($owner, $device) = (owner_of($mount), parameter('device'));
     return if grep { $_ eq $owner } @accepted;
     my $found = "$mount->{directory} has $mount->{source} ($mount->{fstype}) mounted";
-    finish($OCF_ERR_GENERIC, "$found instead of $device: unmount it") if $owner eq 'foreign';
-    finish($OCF_ERR_GENERIC, "$found, which cannot be identified as $device");
+    finish($OCF_ERR_GENERIC, "$found instead of $device: unmount it", 'refusal')
+        if $owner eq 'foreign';
+    finish($OCF_ERR_GENERIC, "$found, which cannot be identified as $device", 'refusal');
 }
 
 sub refuse_other_subvolume {
     my ($mount) = @_;
     return if !is_other_subvolume($mount);
     finish($OCF_ERR_GENERIC,
-        "$mount->{directory} has another subvolume mounted, $mount->{root}: unmount it");
+        "$mount->{directory} has another subvolume mounted, $mount->{root}: unmount it", 'refusal');
 }
 
 sub stop {
@@ -475,11 +476,21 @@ sub mounted_at {
 
 # Runs a program or a sub in a child process. Fails the action on timeout.
 sub in_time {
-    my ($subject, @work) = @_;
+    return run_or_fail('timeout', @_);
+}
+
+# The same for work that changes nothing on the disk, so that a start may be retried after a hang.
+sub read_in_time {
+    my ($device, @work) = @_;
+    return run_or_fail('disk', "device $device", @work);
+}
+
+sub run_or_fail {
+    my ($cause, $subject, @work) = @_;
     my $limit_ms = left_ms();
     my ($code, $text) = ref $work[0] ? in_child($limit_ms, @work) : run_program($limit_ms, @work);
     return ($code, $text) if defined $code;
-    finish($OCF_ERR_GENERIC, "$subject does not answer: given up after $limit_ms ms");
+    finish($OCF_ERR_GENERIC, "$subject does not answer: given up after $limit_ms ms", $cause);
 }
 
 sub own_variable {
@@ -491,7 +502,7 @@ sub wait_for_unfinished {
     my ($until_ms) = @_;
     my $waited = 0;
     while (my ($work) = unfinished_work(own_variable())) {
-        finish($OCF_ERR_GENERIC, "$work has not ended yet: its device does not answer")
+        finish($OCF_ERR_GENERIC, "$work has not ended yet: its device does not answer", 'timeout')
             if uptime_ms() >= $until_ms;
         $waited = 1;
         pause_ms($PAUSE_MS_MAX);
@@ -517,7 +528,8 @@ sub examine {
 
 sub fail_as_read_only {
     my ($mount) = @_;
-    finish($OCF_ERR_GENERIC, "errors made the file system on $mount->{directory} read-only");
+    finish($OCF_ERR_GENERIC, "errors made the file system on $mount->{directory} read-only",
+        'refusal');
 }
 
 sub is_broken {
@@ -535,7 +547,8 @@ sub find_device {
     rescan_disks();
     $device = resolve_device(left_ms());
     return $device if defined $device;
-    finish($OCF_ERR_GENERIC, 'no disk that answers on this node has ' . join('=', device_tag()));
+    finish($OCF_ERR_GENERIC, 'no disk that answers on this node has ' . join('=', device_tag()),
+        'disk');
 }
 
 # Resolves the `device` parameter to the form that mount and fsck accept. Returns undef if no disk
@@ -570,12 +583,12 @@ sub is_disk {
         return 0 if -b $device;
         return -d _ ? $IS_DIRECTORY : $IS_MISSING;
     };
-    my ($code) = in_time("device $device", $look);
+    my ($code) = read_in_time($device, $look);
     if ($code == $IS_MISSING) {
         rescan_disks("--exit-if-exists=$device");
-        ($code) = in_time("device $device", $look);
+        ($code) = read_in_time($device, $look);
     }
-    finish($OCF_ERR_INSTALLED, "there is no block device $device") if $code == $IS_MISSING;
+    finish($OCF_ERR_INSTALLED, "there is no block device $device", 'disk') if $code == $IS_MISSING;
     return $code != $IS_DIRECTORY;
 }
 
@@ -593,7 +606,7 @@ sub prepare_disk {
     check_paths({ source => $device, device => 'unknown' }) if is_true(parameter('san_check'));
     read_block($device);
     # Drop cached blocks, since another node may have written to the disk.
-    in_time("device $device", 'blockdev', '--flushbufs', $device);
+    read_in_time($device, 'blockdev', '--flushbufs', $device);
 }
 
 sub needs_fsck {
@@ -608,7 +621,7 @@ sub check_disk {
     my ($code, $text) = in_time("device $device", 'fsck', @type, '-p', $device);
     log_line("fsck: $text") if $code != 0;
     blame_disk_programs() if $code >= $FSCK_FAILED;
-    finish($OCF_ERR_GENERIC, "fsck cannot repair $device: exit code $code")
+    finish($OCF_ERR_GENERIC, "fsck cannot repair $device: exit code $code", 'refusal')
         if $code >= $FSCK_FAILED;
 }
 
@@ -624,7 +637,7 @@ sub mount_device {
     });
     finish($OCF_ERR_INSTALLED, "mount point $directory cannot be made") if $code == $NO_DIRECTORY;
     if ($code != 0) {
-        blame_disk_programs();
+        blame_disk($device);
         $text =~ s/\s+/ /g;
         finish(is_supported($fstype) ? $OCF_ERR_GENERIC : $OCF_ERR_INSTALLED,
             "$device cannot be mounted on $directory: $text");
@@ -632,10 +645,25 @@ sub mount_device {
     log_line($text) if $text ne '';
     # Some types are mounted by a process in the background.
     until (mounted_at($directory)) {
-        finish($OCF_ERR_GENERIC, "mount reports success, but nothing is mounted on $directory")
-            if left_ms() <= $LAST_MS;
+        finish($OCF_ERR_GENERIC, "mount reports success, but nothing is mounted on $directory",
+            'timeout') if left_ms() <= $LAST_MS;
         pause_ms($PAUSE_MS_FIRST);
     }
+}
+
+# Call after a failed mount. The start has not read every kind of device before, as a Lustre target.
+sub blame_disk {
+    my ($device) = @_;
+    blame_disk_programs();
+    report_cause('disk') if may_have_signature($device) && !can_read_block($device);
+}
+
+sub can_read_block {
+    my ($device) = @_;
+    # The file system under an image may not support direct I/O.
+    my @words = grep { $_ ne 'iflag=direct' || !has_option('loop') } read_command($device);
+    my ($code, $text) = ask_disk($STALL_MS, sub { become(@words) });
+    return defined $code && $code == 0 && length $text >= $BLOCK_BYTES;
 }
 
 sub make_directory {
@@ -765,7 +793,7 @@ sub check_paths {
         } elsif (!grep { $_->{works} } @$paths) {
             my @states = map { "$_->{name} $_->{state}" } @$paths;
             my $states = @states ? join(', ', @states) : 'there is none';
-            finish($OCF_ERR_GENERIC, "no path to $mount->{source} works: $states");
+            finish($OCF_ERR_GENERIC, "no path to $mount->{source} works: $states", 'disk');
         }
     }
     return @disks && $is_known;
@@ -778,16 +806,17 @@ sub read_disk {
 
 sub read_block {
     my ($disk) = @_;
-    require_block($disk, in_time("device $disk", read_command($disk)));
+    require_block($disk, read_in_time($disk, read_command($disk)));
 }
 
 # Fails the action unless `read_command` has ended with a whole block.
 sub require_block {
     my ($disk, $code, $text) = @_;
-    finish($OCF_ERR_GENERIC, "device $disk cannot be read: $text") if $code != 0;
+    finish($OCF_ERR_GENERIC, "device $disk cannot be read: $text", 'disk') if $code != 0;
     # A disk that has lost its capacity returns end-of-file instead of an error.
-    finish($OCF_ERR_GENERIC, "device $disk cannot be read: it ends after " . length($text) . ' bytes')
-        if length $text < $BLOCK_BYTES;
+    my $bytes = length $text;
+    finish($OCF_ERR_GENERIC, "device $disk cannot be read: it ends after $bytes bytes", 'disk')
+        if $bytes < $BLOCK_BYTES;
 }
 
 sub read_command {

@@ -21,7 +21,7 @@ sub refuse_foreign_directories {
     my $more = splice(@places, least(scalar @places, $DIRECTORIES_SHOWN)) ? ' and more' : '';
     finish($code, "$foreign[0]{source} is mounted on " . join(', ', @places) . "$more, not on "
         . "$directory: unmount " . (@foreign > 1 ? 'them' : 'it')
-        . ', then run `quorate resource cleanup ' . base_name() . '`');
+        . ', then run `quorate resource cleanup ' . base_name() . '`', 'refusal');
 }
 
 # Returns the mounts of the disks that no resource accounts for.

@@ -13,3 +13,12 @@ export async function findResourceAgents(cacheDir: string): Promise<string | nul
     await unpackDebianPackage("resource-agents", home).catch(() => undefined);
   return found() ?? null;
 }
+
+/** Returns the OCF root of Debian 13's agents, or null if unavailable. */
+export async function findTrixieAgents(cacheDir: string): Promise<string | null> {
+  const home = join(cacheDir, "debian", "trixie", "resource-agents");
+  const packages = "?source-package(^resource-agents$)";
+  if (!existsSync(home))
+    await unpackDebianPackage(packages, home, { suite: "trixie" }).catch(() => undefined);
+  return existsSync(home) ? join(home, "usr", "lib", "ocf") : null;
+}

@@ -1,6 +1,6 @@
 /** Inputs and effects of the executor core. The loop passes in one input at a time. */
 import type { Authority, NodeName, ResourceId, SessionId } from "@quorate/core";
-import type { ReloadSupport } from "@quorate/ocf";
+import type { FailureCause, ReloadSupport } from "@quorate/ocf";
 import type {
   ExecutorReply,
   ExecutorReport,
@@ -30,6 +30,7 @@ export interface RunOutcome {
   /** The agent's report of its file system. */
   readonly disk?: string;
   readonly diskNumber?: number;
+  readonly cause?: FailureCause;
 }
 
 export type ExecutorInput =

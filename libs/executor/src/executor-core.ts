@@ -752,6 +752,7 @@ class Core implements ExecutorCore {
       ...(outcome.reload === undefined ? {} : { reload: outcome.reload }),
       ...(showsDisk && { disk }),
       ...(showsDisk && diskNumber !== undefined && { diskNumber }),
+      ...(hasFailed && outcome.cause !== undefined && { cause: outcome.cause }),
     };
   }
 

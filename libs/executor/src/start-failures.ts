@@ -1,16 +1,18 @@
-/** Says whether time may repair a failed start or promotion. Source: docs/adr/0054-retries.md. */
-import { OCF_EXIT } from "@quorate/ocf";
+/**
+ * Says whether time may repair a failed start or promotion. The replica calls this, so the messages
+ * of other projects' agents are read by the executor instead. Source: docs/adr/0054-retries.md.
+ */
+import { type FailureCause, OCF_EXIT } from "@quorate/ocf";
 import type { OperationResult } from "./types.ts";
 
-/**
- * - `ordinary`: the cause may pass.
- * - `disk`: a disk is absent or unreadable, and the attempt has changed nothing on it.
- * - `timeout`: the attempt was cut short, and so would the next one on that node be.
- * - `refusal`: the configuration or the data need a person, on whichever node.
- */
-export type StartFailure = "ordinary" | "disk" | "timeout" | "refusal";
+/** `ordinary`: the cause is unknown, and may pass. */
+export type StartFailure = "ordinary" | FailureCause;
 
-export function startFailureOf({ status, rc }: OperationResult): StartFailure {
+/** Recognizes the refusals of an agent that names no cause, and those that 0.8.0 has reported. */
+const NEEDS_PERSON = /fsck\b|quorate resource (?:accept-disk|cleanup)/;
+
+export function startFailureOf({ status, rc, cause, exitReason }: OperationResult): StartFailure {
+  if (rc === OCF_EXIT.notConfigured || cause === "refusal") return "refusal";
   if (status === "timeout") return "timeout";
-  return rc === OCF_EXIT.notConfigured ? "refusal" : "ordinary";
+  return cause ?? (NEEDS_PERSON.test(exitReason) ? "refusal" : "ordinary");
 }

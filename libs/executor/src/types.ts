@@ -4,7 +4,7 @@
  * decision "Authority".
  */
 import type { Authority, BootId, NodeName, ResourceId, SessionId, WallMs } from "@quorate/core";
-import type { ReloadSupport } from "@quorate/ocf";
+import type { FailureCause, ReloadSupport } from "@quorate/ocf";
 
 export interface AgentName {
   /** One of ocf, systemd, lsb, service or stonith. */
@@ -65,6 +65,8 @@ export interface OperationResult {
   readonly disk?: string;
   /** The number on that file system, which a start has synced. 0 if it has none. */
   readonly diskNumber?: number;
+  /** Why a start or promotion has failed, if that is known. See start-failures.ts. */
+  readonly cause?: FailureCause;
 }
 
 /** The requests that only the node's own policy-engine may send. */

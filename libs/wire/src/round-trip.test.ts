@@ -360,6 +360,9 @@ const reload: fc.Arbitrary<NonNullable<OperationResult["reload"]>> = record({
 const result: fc.Arbitrary<OperationResult> = fc.oneof(
   plainResult,
   fc.tuple(plainResult, reload).map(([plain, support]) => ({ ...plain, reload: support })),
+  fc
+    .tuple(plainResult, fc.constantFrom("refusal", "timeout", "disk"))
+    .map(([plain, cause]) => ({ ...plain, cause })),
 );
 const session = { authority, session: name };
 const executorRequest: fc.Arbitrary<ExecutorRequest> = fc.oneof(

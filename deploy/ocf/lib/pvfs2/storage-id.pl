@@ -4,8 +4,8 @@
 #   perl storage-id.pl record META_DIRECTORY DATA_DIRECTORY    gives the space an id, and records it
 #
 # Prints the verdict of libs/pvfs2/src/storage-records.ts. If the storage is provably wrong, it prints
-# why and exits with 65. After any other failure it reports an exit reason. A directory that is not
-# known is an empty string.
+# why and exits with 65. After any other failure it reports an exit reason, and may print a cause.
+# A directory that is not known is an empty string.
 use strict;
 
 our $OCF_ERR_GENERIC;
@@ -36,9 +36,9 @@ sub read_id {
         print $line;
         return 0;
     });
-    finish($OCF_ERR_GENERIC, "the disk with $directory does not answer") if !defined $code;
+    finish($OCF_ERR_GENERIC, "the disk with $directory does not answer", 'disk') if !defined $code;
     $! = $code;
-    finish($OCF_ERR_GENERIC, "$directory/$ID_FILE cannot be read: $!") if $code != 0;
+    finish($OCF_ERR_GENERIC, "$directory/$ID_FILE cannot be read: $!", 'disk') if $code != 0;
     return $text =~ /^([0-9a-f-]{36})$/ ? $1 : '';
 }
 
@@ -68,8 +68,8 @@ sub ask {
     finish($OCF_ERR_GENERIC, "cannot $verb the storage: the policy-engine does not answer")
         if !defined $value;
     return $value if $kind eq 'ok';
-    finish($OCF_ERR_GENERIC, "cannot $verb the storage: set its paths in fsconfig, not in an Include")
-        if $value == $WRONG && grep { $_ eq '' } @directories;
+    finish($OCF_ERR_GENERIC, "cannot $verb the storage: set its paths in fsconfig, not in an Include",
+        'refusal') if $value == $WRONG && grep { $_ eq '' } @directories;
     finish($OCF_ERR_GENERIC, "cannot $verb the storage: $text") if $value != $WRONG;
     print "$text\n";
     exit $WRONG;

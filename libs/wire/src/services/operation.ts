@@ -4,6 +4,7 @@
  */
 import type { AgentName, Operation, OperationResult } from "@quorate/executor";
 import {
+  FailureCauseProto,
   OperationProto,
   OperationResultProto,
   OperationStatusProto,
@@ -33,6 +34,12 @@ export const statuses: EnumTable<OperationResult["status"], OperationStatusProto
   error: OperationStatusProto.ERROR,
   cancelled: OperationStatusProto.CANCELLED,
   lost: OperationStatusProto.LOST,
+});
+
+const causes: EnumTable<NonNullable<OperationResult["cause"]>, FailureCauseProto> = enumTable({
+  refusal: FailureCauseProto.REFUSAL,
+  timeout: FailureCauseProto.TIMEOUT,
+  disk: FailureCauseProto.DISK,
 });
 
 export function agentNameToProto(agent: AgentName): AgentNameProto {
@@ -94,6 +101,7 @@ export function operationResultToProto(result: OperationResult): OperationResult
     reload: result.reload === undefined ? null : reloadOf(result.reload),
     disk: result.disk ?? null,
     diskNumber: result.diskNumber ?? null,
+    cause: result.cause === undefined ? null : causes.toProto(result.cause, inResult("cause")),
   };
 }
 
@@ -104,6 +112,7 @@ export function operationResultFromProto(
   const reload = given.reload ?? null;
   const disk = given.disk ?? null;
   const diskNumber = given.diskNumber ?? null;
+  const cause = given.cause ?? null;
   return {
     operation: operationFromProto(given.operation),
     callId: given.callId,
@@ -117,6 +126,7 @@ export function operationResultFromProto(
     ...(reload === null ? {} : { reload: reloadOf(reload) }),
     ...(disk === null ? {} : { disk }),
     ...(diskNumber === null ? {} : { diskNumber }),
+    ...(cause === null ? {} : { cause: causes.fromProto(cause, inResult("cause"), "refusal") }),
   };
 }
 

@@ -11,6 +11,7 @@ import {
   diskNumberIn,
   diskReportIn,
   exitReason,
+  failureCauseOf,
   briefErrorText,
   usesDisk,
 } from "@quorate/ocf";
@@ -106,7 +107,7 @@ export function processRun(
   const { operation } = request;
   const readable = (stderr: string): string => readableStderr(stderr, operation.parameters);
   const outcome = (result: RunResult): RunOutcome => {
-    const said = outcomeOf(result, operation, code);
+    const said = withCause(outcomeOf(result, operation, code), result, operation);
     const disk = usesDisk(operation.agent) ? diskReportIn(result.stdout) : null;
     const diskNumber = disk === null ? null : diskNumberIn(result.stdout);
     if (disk !== null) return { ...said, disk, ...(diskNumber !== null && { diskNumber }) };
@@ -125,6 +126,13 @@ export function processRun(
   const lateStderr = process.lateStderr.then(readable);
   const pid = process.started.then((started) => (started > 0 ? started : null));
   return { pid, ended, lateStderr, kill: () => process.kill() };
+}
+
+function withCause(outcome: RunOutcome, result: RunResult, { agent, task }: Operation): RunOutcome {
+  if ((task !== "start" && task !== "promote") || outcome.rc === OCF_EXIT.ok) return outcome;
+  const { stdout, stderr } = result;
+  const cause = failureCauseOf({ agent, rc: outcome.rc, stdout, stderr });
+  return cause === null ? outcome : { ...outcome, cause };
 }
 
 export function outcomeOf(

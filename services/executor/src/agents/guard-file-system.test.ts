@@ -62,3 +62,17 @@ test.each<[string, Call, object]>([
 ])("%s is reported as without the guard", async (_, call, outcome) => {
   expect(await run(call)).toMatchObject({ outcome });
 });
+
+test.each([
+  { task: "start", script: "echo quorate-failure: disk; exit 1", cause: "disk" },
+  {
+    task: "promote",
+    script: "printf 'quorate-failure: %s\\n' refusal disk; exit 1",
+    cause: "refusal",
+  },
+  { task: "start", script: "echo quorate-failure: dsik; exit 1", cause: undefined },
+  { task: "start", script: "echo quorate-failure: disk", cause: undefined },
+  { task: "monitor", script: "echo quorate-failure: disk; exit 1", cause: undefined },
+])("the cause of a $task that runs `$script` is $cause", async ({ task, script, cause }) => {
+  expect((await run({ provider: "site", task, script })).outcome.cause).toBe(cause);
+});

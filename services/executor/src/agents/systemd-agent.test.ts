@@ -295,3 +295,9 @@ test
       }
     },
   );
+
+test("a start that systemd has given up on is a timeout", async () => {
+  const dir = newDirectory();
+  fakeSystemctl(dir, { before: "inactive", states: "failed", properties: "Result=timeout" });
+  expect(await run(dir, "start")).toMatchObject({ ...done(1), cause: "timeout" });
+});

@@ -43,6 +43,7 @@ import {
 import { runMarker } from "./reap-leftover-agents.ts";
 import { type Missing, whatIsMissing } from "./missing-agent.ts";
 import { spawnWithRetry } from "./spawn-with-retry.ts";
+import { findUnitFailureCause } from "./unit-failure-cause.ts";
 import { UnitObserver } from "./unit-observer.ts";
 import type { UnitOverrides } from "./unit-overrides.ts";
 import { readUnitProcesses } from "./unit-processes.ts";
@@ -116,6 +117,8 @@ class UnitRun {
   #refusal: RunResult | null = null;
   #missing: Missing | null = null;
   #hasSeenLeave = false;
+  /** The unit's state in the most recent observation. */
+  #status: UnitStatus | null = null;
 
   constructor({ unit, request, options, decide }: UnitRunParts) {
     this.#unit = unit;
@@ -159,7 +162,8 @@ class UnitRun {
       try {
         const step = await this.#step();
         this.#missing = null;
-        if (step.kind !== "wait" && step.kind !== "request") return this.#verdict(step);
+        if (step.kind !== "wait" && step.kind !== "request")
+          return await this.#withCause(this.#verdict(step));
         unfinished = timedOut(step.reason);
         if (this.#isUnitMissing()) return this.#verdict({ kind: "failed", reason: step.reason });
         if (step.kind === "request" && this.#requests.count === 1) continue;
@@ -187,6 +191,7 @@ class UnitRun {
         return { kind: "wait", reason: `${this.#unit} is still ${state}` };
     }
     const observation = await this.#observer.observe();
+    this.#status = observation.self.status;
     if (observation.isLeaving && !this.#hasSeenLeave && task !== "monitor") {
       await this.#freeJobs();
       return this.#step();
@@ -221,6 +226,13 @@ class UnitRun {
     this.#missing = operation.task === "stop" ? null : whatIsMissing(this.#refusal);
     const outcome = outcomeOf(this.#refusal, operation, () => OCF_EXIT.error);
     return done(this.#isUnitMissing() ? OCF_EXIT.notInstalled : OCF_EXIT.error, outcome.exitReason);
+  }
+
+  async #withCause(outcome: RunOutcome): Promise<RunOutcome> {
+    const hasFailedStart = this.#request.operation.task === "start" && outcome.rc !== OCF_EXIT.ok;
+    if (!hasFailedStart || !this.#requests.isAccepted || this.#status === null) return outcome;
+    const cause = await findUnitFailureCause(this.#status, (units) => this.#show(units));
+    return cause === null ? outcome : { ...outcome, cause };
   }
 
   /** True if systemd refused a start or reload because the unit or a dependency does not exist. */

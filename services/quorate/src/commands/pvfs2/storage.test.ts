@@ -46,6 +46,7 @@ async function makeServer() {
   const [port] = await freePorts(1);
   const spaces = `DataStorageSpace ${disk}/data\nMetadataStorageSpace ${disk}/meta\n`;
   writeFileSync(`${disk}.conf`, `HostID tcp://127.0.0.1:${port}\n${spaces}LogFile ${disk}.log\n`);
+  const causes: string[] = [];
   /** Returns "ok", or the exit code and reason. */
   async function run(task: string, more: Record<string, string> = {}): Promise<string> {
     const env = {
@@ -62,7 +63,8 @@ async function makeServer() {
       ...more,
     };
     const call = { command: join(OCF, "quorate/PVFS2"), args: [task], env, timeoutMs: 120_000 };
-    const { code, stderr } = await runProcess(call).result;
+    const { code, stdout, stderr } = await runProcess(call).result;
+    causes.push(...(stdout.match(/(?<=^quorate-failure: ).*/gm) ?? []));
     expect(stderr, "a warning of Perl").not.toMatch(/ line \d+/);
     return code === 0 ? "ok" : `${code} ${/ocf-exit-reason:(.*)/.exec(stderr)?.[1] ?? stderr}`;
   }
@@ -71,7 +73,7 @@ async function makeServer() {
   });
   const cycle = async (): Promise<void> =>
     expect([await run("start"), await run("stop")]).toEqual(["ok", "ok"]);
-  return { id, disk, run, cycle };
+  return { id, disk, run, cycle, causes };
 }
 
 async function quorate(line: string, overrides: object = {}): Promise<string> {
@@ -96,6 +98,16 @@ test("an empty disk is refused and left empty, until the storage is replaced", a
   rmSync(disk, { recursive: true });
   renameSync(`${disk}.old`, disk);
   expect(await run("start")).toMatch(/^1 the storage is empty or foreign/);
+});
+
+test("a start names its cause: a refused storage space, or an unreadable one", async () => {
+  const { disk, run, cycle, causes } = await makeServer();
+  await cycle();
+  rmSync(disk, { recursive: true });
+  await run("start");
+  mkdirSync(join(disk, "meta", "quorate-storage-id"), { recursive: true });
+  await run("start");
+  expect(causes).toEqual(["refusal", "disk"]);
 });
 
 test("accept-disk forgets the storage id too", async () => {
