@@ -5,6 +5,9 @@ import { readdir } from "node:fs/promises";
 import { similarName } from "@quorate/cib";
 import { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
 
+/** The agent classes that the init system manages. Agents of these classes take no parameters. */
+export const SERVICE_CLASSES: readonly string[] = ["systemd", "lsb", "service"];
+
 export interface InitDirectories {
   readonly units: readonly string[];
   readonly scripts: string;

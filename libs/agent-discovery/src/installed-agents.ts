@@ -9,9 +9,16 @@ import type { XmlElement } from "@quorate/cib";
 import { STONITH_PLUGIN_DIRECTORIES } from "@quorate/core";
 import { BUILT_IN_DEVICES } from "@quorate/fencing-gateway";
 import type { AgentMetaData } from "@quorate/ocf";
+import { parseAgentName } from "@quorate/operations";
 import { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
 import { FENCE_AGENT_NAME, askFenceAgents } from "./fence-agents.ts";
-import { INIT_DIRECTORIES, filesIn, findServiceIn, serviceNames } from "./init-scripts.ts";
+import {
+  INIT_DIRECTORIES,
+  SERVICE_CLASSES,
+  filesIn,
+  findServiceIn,
+  serviceNames,
+} from "./init-scripts.ts";
 import { askOcfAgents, namesIn } from "./ocf-agents.ts";
 import { agentDirectoriesOf } from "./agent-directories.ts";
 
@@ -24,8 +31,6 @@ export const PLUGINS: readonly string[] = STONITH_PLUGIN_DIRECTORIES.map(
 );
 /** The agent classes to search, in this order, if an agent name is given without a class. */
 const SHORT_CLASSES: readonly AgentClass[] = ["ocf", "stonith"];
-/** The agent classes that the init system manages. Agents of these classes take no parameters. */
-const SYSTEM_CLASSES: readonly string[] = ["systemd", "lsb", "service"];
 /**
  * If several OCF providers offer the same agent type, these providers are preferred, as in
  * Pacemaker.
@@ -105,11 +110,11 @@ export async function findAgent(
   given: string,
   classes: readonly AgentClass[] = SHORT_CLASSES,
 ): Promise<FoundAgent> {
+  const parsed = parseAgentName(given);
+  if (parsed.ok && SERVICE_CLASSES.includes(parsed.value.class))
+    return foundService(environment, parsed.value.class, parsed.value.type);
   const parts = given.split(":").filter((part) => part !== "");
-  const [first = "", second] = parts;
-  const ofSystem = SYSTEM_CLASSES.find((standard) => standard === first.toLowerCase());
-  if (ofSystem !== undefined && second !== undefined)
-    return foundService(environment, ofSystem, second);
+  const [first = ""] = parts;
   const named = AGENT_CLASSES.find((standard) => standard === first.toLowerCase());
   const searched = parts.length > 1 && named !== undefined ? [named] : classes;
   const lists = await Promise.all(searched.map((one) => installedAgents(environment, one)));
@@ -162,9 +167,8 @@ export async function metaDataOf(
   return (await askOcfAgents(environment, [definition])).get(name)?.metaData ?? null;
 }
 
-/** Builds a `primitive` element without an id for the named agent. */
+/** Builds a `primitive` element without an id. It has no class if `name` is malformed. */
 export function definitionOf(name: string): XmlElement {
-  const [standard = "", second = "", third] = name.split(":");
-  if (third === undefined) return makeElement("primitive", { class: standard, type: second });
-  return makeElement("primitive", { class: standard, provider: second, type: third });
+  const parsed = parseAgentName(name);
+  return makeElement("primitive", parsed.ok ? parsed.value : { type: name });
 }

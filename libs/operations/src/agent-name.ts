@@ -1,5 +1,32 @@
-/** Splits the name of a resource agent: `[CLASS:[PROVIDER:]]TYPE`. */
+/** The grammar of an agent's name, `[CLASS:[PROVIDER:]]TYPE`, for every front end. */
+import { type Result, err, ok } from "@quorate/core";
 import { refuse } from "./refusal.ts";
+
+/** The attributes of a primitive that name its agent. Only class `ocf` has a provider. */
+export type AgentAttributes = Readonly<{ class: string; provider?: string; type: string }>;
+
+export interface AgentNameError {
+  readonly expected: string;
+  /** Valid names, one of which the user may have meant. */
+  readonly candidates: readonly string[];
+}
+
+/** A file, or a path such as `external/ipmi`. */
+const FILE = /^[\w./+-][\w./@+-]*$/;
+/** A unit's name may have colons, and escapes such as `\x2d`. Source: systemd.unit(5). */
+const UNIT = /^[\w./\\+-][\w./@:\\+-]*$/;
+const TYPES: ReadonlyMap<string, RegExp> = new Map([
+  ["ocf", FILE],
+  ["stonith", FILE],
+  ["systemd", UNIT],
+  ["service", UNIT],
+  ["lsb", FILE],
+  ["heartbeat", FILE],
+  ["upstart", FILE],
+  ["nagios", FILE],
+]);
+/** Older tools print two colons after the class. */
+const CLASS_AND_REST = /^([^:]*)::?(.*)$/s;
 
 /**
  * Agent types that only the OCF provider `pacemaker` has. Any other type that is given without a
@@ -22,17 +49,39 @@ const PACEMAKER_AGENTS: ReadonlySet<string> = new Set([
   "SystemHealth",
 ]);
 
-export function agentAttributes(name: string): Record<string, string> {
-  if (!/^(?:(?:systemd|service):\S+|[\w./:@+-]+)$/.test(name))
-    refuse("usage", `expected an agent such as ocf:heartbeat:IPaddr2, found "${name}"`);
-  const [first = "", ...rest] = name.includes(":") ? name.split(":") : ["ocf", name];
-  const [second = "", ...type] = rest;
-  const standard = first.toLowerCase();
-  if (standard !== "ocf") return { class: standard, type: rest.join(":") };
-  if (type.length === 0) return { class: standard, provider: providerOf(second), type: second };
-  return { class: standard, provider: second, type: type.join(":") };
+/** The class is not case-sensitive, and defaults to `ocf`. */
+export function parseAgentName(name: string): Result<AgentAttributes, AgentNameError> {
+  const [, given = "ocf", rest = name] = CLASS_AND_REST.exec(name) ?? [];
+  const standard = given.toLowerCase();
+  const pattern = TYPES.get(standard);
+  if (pattern === undefined) {
+    const classes = [...TYPES.keys()];
+    return err({
+      expected: `an agent class (${classes.join(", ")}) before the first colon`,
+      candidates: classes.map((known) => `${known}:${rest}`),
+    });
+  }
+  const parts = standard === "ocf" ? rest.split(":") : [rest];
+  if (parts.length > 2 || !parts.every((part) => pattern.test(part)))
+    return err({ expected: "a resource agent such as ocf:heartbeat:IPaddr2", candidates: [] });
+  const type = parts.at(-1)!;
+  if (standard !== "ocf") return ok({ class: standard, type });
+  return ok({ class: standard, provider: parts.at(-2) ?? providerOf(type), type });
+}
+
+/** @throws Refusal if `name` is not the name of an agent */
+export function agentAttributes(name: string): AgentAttributes {
+  const parsed = parseAgentName(name);
+  if (parsed.ok) return parsed.value;
+  return refuse("usage", `expected ${parsed.error.expected}, found "${name}"`);
 }
 
 export function providerOf(type: string): string {
   return PACEMAKER_AGENTS.has(type) ? "pacemaker" : "heartbeat";
+}
+
+/** Returns the attributes of a name that is written in full, as it is printed, or else null. */
+export function parseFullAgentName(name: string): AgentAttributes | null {
+  const parsed = parseAgentName(name);
+  return parsed.ok && Object.values(parsed.value).join(":") === name ? parsed.value : null;
 }

@@ -1,5 +1,5 @@
 export { changedDefinitions, withAdvisedOperations } from "./advised-operations.ts";
-export { agentAttributes, providerOf } from "./agent-name.ts";
+export { agentAttributes, parseAgentName, parseFullAgentName, providerOf } from "./agent-name.ts";
 export { attributeValue, isPromotable } from "./attribute-value.ts";
 export { targetOf } from "./complete-ids.ts";
 export { OPERATION_ATTRIBUTES, OPERATION_NAMES } from "./resource-operations.ts";

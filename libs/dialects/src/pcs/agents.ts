@@ -5,6 +5,7 @@ import {
   type Pairs,
   allResources,
   pairsIn,
+  parseFullAgentName,
   providerOf,
   refuse,
   suggestion,
@@ -14,7 +15,8 @@ import type { PcsAgent } from "./world.ts";
 
 export type KnownAgent = Extract<PcsAgent, { kind: "known" }>;
 
-const FULL_NAME = /^(?:ocf:[^:\s]+:[^:\s]+|(?:lsb|stonith):[^:\s]+|(?:systemd|service):\S+)$/;
+/** The classes that today's pcs knows. */
+const CLASSES = ["ocf", "stonith", "systemd", "service", "lsb"];
 /** The OCF shell functions read these parameters for any agent. */
 const TRACING = ["trace_ra", "trace_file"];
 
@@ -25,7 +27,7 @@ export function fullAgentName(call: Call, given: string): string {
   const name = call.isStonith ? `stonith:${given}` : given;
   if (!call.isStonith && name.startsWith("stonith:"))
     call.older("a fence agent in `pcs resource`", "`pcs stonith create`");
-  if (FULL_NAME.test(name)) return name;
+  if (CLASSES.includes(parseFullAgentName(name)?.class ?? "")) return name;
   if (name.includes(":"))
     refuse("usage", `expected ocf:PROVIDER:TYPE, systemd:UNIT or lsb:SCRIPT, found "${given}"`);
   const names = call.world.agentsOfType(name) ?? [`ocf:${providerOf(name)}:${name}`];

@@ -1,7 +1,6 @@
 /** Parses `primitive`, `rsc_template`, `group`, `clone` and `ms` statements. */
 import type { XmlElement } from "@quorate/cib";
-import { MEMBER } from "@quorate/operations";
-import { readAgent } from "./agent-name.ts";
+import { MEMBER, parseAgentName } from "@quorate/operations";
 import { elementAt } from "./element-with-source-position.ts";
 import { readOperation } from "./read-operation.ts";
 import { readPairSet } from "./read-pairs.ts";
@@ -30,6 +29,13 @@ export function readPrimitive(words: WordReader, name: "primitive" | "template")
   const parts = readParts(words, ["params", "meta", "utilization", "operations", "op"]);
   const attributes = { id, ...agent, description };
   return elementAt(name, { attributes, children: parts, place });
+}
+
+function readAgent(words: WordReader): Readonly<Record<string, string>> {
+  const agent = parseAgentName(words.peek()?.text ?? "");
+  if (!agent.ok) words.fail(agent.error.expected, agent.error.candidates);
+  words.take("an agent");
+  return agent.value;
 }
 
 /** Parses the tokens after `group`, `clone`, `ms` or `master`. */

@@ -177,6 +177,12 @@ describe("accepted line formats", () => {
     ["other letter case", `Primitive a Dummy PARAMS x="1 2"`],
   ])("%s", (_, text) => expect(xmlOf(text)).toBe(want));
 
+  test("a backslash that escapes nothing is dropped with a warning, which hides the value", () => {
+    const { issues } = readStatements(String.raw`primitive a Dummy params password=se\cret`);
+    const message = "this backslash is dropped. To keep it, put the word in single quotes";
+    expect(issues).toMatchObject([{ severity: "warning", place: { column: 37 }, message }]);
+  });
+
   test("command arguments are not split again", () => {
     const args = ["primitive", "a", "Dummy", "params", `x=1 "2" \\ #3`];
     const [statement] = readArguments(args).statements;

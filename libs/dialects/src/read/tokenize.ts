@@ -1,8 +1,9 @@
 /**
  * Splits text into tokenized statements, one per line. A trailing `\` continues a line, `#` starts
- * a comment, and quoting works as in the shell.
+ * a comment, and quoting works as in the shell. The name of a unit keeps its escapes unquoted too.
  */
 import type { Issue } from "@quorate/core";
+import { parseAgentName } from "@quorate/operations";
 import { PastedLines } from "./pasted-lines.ts";
 import type { Word } from "./keywords.ts";
 
@@ -98,6 +99,11 @@ function xmlStatement(lines: readonly Line[], from: number): StatementText {
 /** Typographic quotes, which word processors and web pages substitute for plain ones. */
 const TYPOGRAPHIC = /[\u{201C}-\u{201F}\u{2018}\u{2019}\u{2033}\u{AB}\u{BB}]/u;
 
+/** The characters that a backslash outside quotes takes a meaning from. */
+const SPECIAL = /^[\s"'\\#]?$/;
+/** It does not quote the word, which may be a password. */
+const DROPPED_BACKSLASH = "this backslash is dropped. To keep it, put the word in single quotes";
+
 function wordsOf(lines: readonly Line[], issues: Issue[]): Word[] {
   const words: Word[] = [];
   const addError = (line: number, column: number, message: string): void => {
@@ -125,6 +131,12 @@ function wordsOf(lines: readonly Line[], issues: Issue[]): Word[] {
         quote = { mark, line, column: at + 1 };
       } else if (quote?.mark === mark) {
         quote = null;
+      } else if (mark === "\\" && quote === null && !SPECIAL.test(next)) {
+        const place = { line, column: at + 1 };
+        if (parseAgentName(word.text + mark).ok) word.text += mark;
+        else issues.push({ severity: "warning", path: "", place, message: DROPPED_BACKSLASH });
+        word.text += next;
+        at += 1;
       } else if (mark === "\\" && (quote === null || (quote.mark === '"' && /["\\]/.test(next)))) {
         word.text += next;
         at += 1;

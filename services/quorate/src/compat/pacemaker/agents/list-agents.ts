@@ -2,6 +2,7 @@
 import { AGENT_CLASSES, type AgentClass, installedAgents } from "@quorate/agent-discovery";
 import { makeElement } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
+import { parseFullAgentName } from "@quorate/operations";
 import { type Listing, type OutputGiven, writeNames } from "../output.ts";
 import type { ToolContext } from "../tool.ts";
 
@@ -66,9 +67,9 @@ async function typesOf(
   const classes: readonly AgentClass[] =
     standard === "service" ? ["systemd", "lsb"] : AGENT_CLASSES.filter((one) => one === standard);
   const all = await Promise.all(classes.map((one) => installedAgents(cli.environment, one)));
-  const agents = all.flat().map((name) => name.split(":"));
-  const own = agents.filter(([, second]) => provider === undefined || second === provider);
-  return own.map((parts) => parts.at(-1) ?? "").toSorted();
+  const agents = all.flat().flatMap((name) => parseFullAgentName(name) ?? []);
+  const own = agents.filter((agent) => provider === undefined || agent.provider === provider);
+  return own.map(({ type }) => type).toSorted();
 }
 
 function print(listing: Listing, given: OutputGiven, context: ToolContext): Promise<number> {
