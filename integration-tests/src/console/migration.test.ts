@@ -48,7 +48,8 @@ beforeAll(async () => {
   mkdirSync(switches, { recursive: true });
   writeFileSync(join(provider, "Guest"), agent(switches), { mode: 0o755 });
   await quorate(
-    "resource create vm ocf:test:Guest meta allow-migrate=true resource-stickiness=100 --force",
+    "resource create vm ocf:test:Guest op monitor interval=1h " +
+      "meta allow-migrate=true resource-stickiness=100 --force",
   );
 });
 afterAll(() => cluster?.close());

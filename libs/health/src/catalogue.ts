@@ -1337,11 +1337,17 @@ export const OF_VIEW = {
     summary: "{cause}",
   },
   unmonitored: {
-    severity: "info",
-    about: "managed services have no recurring monitor for their role, so failures go unnoticed",
-    summary: "No recurring monitor runs for {ids}: a failure is neither noticed nor recovered",
-    remedy: "Add one to each (for a primary, with role=Promoted and its own interval): {command}",
-    command: "quorate resource op add {id} monitor interval=10s",
+    about: "an enabled, managed resource has no recurring monitor for its role",
+    summary: "No recurring monitor runs for {resource}: a failure is neither noticed nor recovered",
+    remedy: "Add one (for a primary, with role=Promoted and its own interval): {command}",
+    command: "quorate resource op add {resource} monitor interval=10s",
+    accept: "possible",
+    legacy: "none",
+  },
+  "unmonitored/more": {
+    about: "more than 20 resources have none",
+    summary: "No recurring monitor runs for {count} more resources",
+    accept: "possible",
     legacy: "none",
   },
   "restart-loop": {

@@ -75,7 +75,7 @@ export function healthOf(snapshot: StatusSnapshot): HealthReport {
     ...memberFindings(snapshot),
     ...pendingFencingFindings(replica, online),
     ...failCountFindings(state),
-    ...unmonitoredFindings(unmonitoredServices(replica.cib, state)),
+    ...unmonitoredFindings(unmonitoredServices(replica.cib, state), replica, wallMs),
     ...snapshot.notes.map((advice) => finding("note", { advice })),
   ];
   const recorded = currentProblems(snapshot.recorded, state, snapshot.engine.replica);

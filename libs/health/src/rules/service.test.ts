@@ -5,7 +5,9 @@
 import { parseCib } from "@quorate/cib";
 import { schedule } from "@quorate/scheduler";
 import { expect, test } from "vitest";
-import { decisionFindings } from "./service.ts";
+import { ACCEPTED_DOCUMENT } from "../acceptance.ts";
+import { blocksWork, healthReport, verdictOf } from "../report.ts";
+import { decisionFindings, unmonitoredFindings } from "./service.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 1);
 
@@ -627,4 +629,29 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
   },
 ])("$name", ({ given, want }) => {
   expect(findings(given)).toEqual(want);
+});
+
+test.each([
+  { count: 2, accepted: [], want: "warning" },
+  { count: 2, accepted: ["r0"], want: "warning" },
+  { count: 2, accepted: ["r0", "r1"], want: "ok" },
+  { count: 21, accepted: Array.from({ length: 20 }, (_, at) => `r${at}`), want: "warning" },
+  { count: 21, accepted: Array.from({ length: 21 }, (_, at) => `r${at}`), want: "ok" },
+  { count: 4_000, accepted: [], want: "warning" },
+  { count: 4_000, accepted: [null], want: "ok" },
+])("$count unmonitored resources hold no work, and are $want (%#)", ({ count, accepted, want }) => {
+  const entries = accepted.map((subject) => ({
+    kind: "unmonitored",
+    subject,
+    by: "root",
+    untilMs: null,
+  }));
+  const replica = {
+    documents: new Map([[ACCEPTED_DOCUMENT, { version: 1, text: JSON.stringify(entries) }]]),
+  };
+  const ids = Array.from({ length: count }, (_, at) => `r${at}`);
+  const found = unmonitoredFindings(ids, replica, NOW_MS);
+  const { conditions } = healthReport({ node: "n1", found, recorded: [], replica, wallMs: NOW_MS });
+  expect([verdictOf(conditions), conditions.some(blocksWork)]).toEqual([want, false]);
+  expect(conditions).toHaveLength(Math.min(count, 21));
 });

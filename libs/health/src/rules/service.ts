@@ -2,9 +2,11 @@
  * Judges the outcome first, and the cause second: a service that is wanted and does not serve is
  * critical, and one with less redundancy than configured gets a warning.
  */
-import type { NodeName } from "@quorate/core";
+import type { NodeName, WallMs } from "@quorate/core";
+import type { Replica } from "@quorate/replica";
 import { type Decision, type FailCount, workingStateOf } from "@quorate/scheduler";
 import type { Shortfall } from "../services/shortfall.ts";
+import { ACCEPTED_DOCUMENT, parseAcceptances } from "../acceptance.ts";
 import type { Finding } from "../condition.ts";
 import { entryOf, finding } from "../finding.ts";
 import { judgeServices } from "../services/judge-services.ts";
@@ -65,12 +67,24 @@ export function rootCauses(shortfalls: readonly Shortfall[]): readonly Shortfall
   return shortfalls.filter((one) => roots.has(one) || !explained.has(one));
 }
 
-/** One finding names them all, because a site may have thousands. */
-export function unmonitoredFindings(services: readonly string[]): readonly Finding[] {
-  const [id] = services;
-  if (id === undefined) return [];
-  const more = services.length > NAMED_MAX ? ` and ${services.length - NAMED_MAX} more` : "";
-  return [finding("unmonitored", { id, ids: services.slice(0, NAMED_MAX).join(", ") + more })];
+/** A site may have thousands, so most are only counted. An accepted one takes no other's place. */
+export function unmonitoredFindings(
+  services: readonly string[],
+  replica: Pick<Replica, "documents">,
+  wallMs: WallMs,
+): readonly Finding[] {
+  if (services.length === 0) return [];
+  const accepted = new Set(
+    parseAcceptances(replica.documents.get(ACCEPTED_DOCUMENT)?.text, wallMs)
+      .filter(({ kind }) => kind === "unmonitored")
+      .map(({ subject }) => subject),
+  );
+  const unnamed = new Set(services.filter((id) => !accepted.has(id)).slice(NAMED_MAX));
+  const named = services.filter((id) => !unnamed.has(id));
+  return [
+    ...named.map((resource) => finding("unmonitored", { resource })),
+    ...(unnamed.size === 0 ? [] : [finding("unmonitored/more", { count: String(unnamed.size) })]),
+  ];
 }
 
 export function failCountFindings({ failCounts }: FailCountFacts): readonly Finding[] {

@@ -13,6 +13,7 @@ export function conditionsOn(node: SimNode): readonly Condition[] {
   const members = { node: node.name, nodes: state.nodes, dc: raftStatus.leader, haveQuorum };
   const ofMachine = { machine: {}, stalls: [], notes: [], checkIntervalMs: 0 };
   const recorded = tasks!.problems.problems;
-  return healthOf({ engine, outlook, state, recorded, wallMs, ...members, ...ofMachine })
-    .conditions;
+  const report = healthOf({ engine, outlook, state, recorded, wallMs, ...members, ...ofMachine });
+  // Sites omit monitors on purpose. That warning would make every verdict pass for an alarm
+  return report.conditions.filter(({ kind }) => kind !== "unmonitored");
 }

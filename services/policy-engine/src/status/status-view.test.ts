@@ -605,7 +605,7 @@ test.each([
   const devices = `${PDU}<template id="base" class="ocf" provider="test" type="Dummy">${inner}
     </template><primitive id="web" template="base"/>`;
   const { conditions } = statusWith({ devices, history: [result("web", "start", 1, 0)] });
-  expect(conditions.filter(({ kind }) => kind === "unmonitored")).toMatchObject([
-    { severity: "info", facts: { ids } },
-  ]);
+  expect(conditions.filter(({ kind }) => kind === "unmonitored")).toMatchObject(
+    ids.split(", ").map((resource) => ({ severity: "warning", resource })),
+  );
 });
