@@ -4,7 +4,6 @@
  */
 import {
   type Advice,
-  type AdvisedOperation,
   type AgentFacts,
   type FactsOf,
   type XmlElement,
@@ -17,15 +16,7 @@ import { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
 import { askFenceAgents, similarFenceAgent } from "./fence-agents.ts";
 import { similarService } from "./init-scripts.ts";
 import { type OcfAnswer, askOcfAgents } from "./ocf-agents.ts";
-
-/** Pacemaker's recommended operations for systemd units, which have no metadata. */
-const SYSTEMD: readonly AdvisedOperation[] = ["start", "stop", "monitor"].map((name) => ({
-  name,
-  timeoutMs: 100_000,
-  intervalMs: name === "monitor" ? 60_000 : null,
-  role: null,
-  depth: 0,
-}));
+import { askServiceOperations } from "./service-operations.ts";
 
 export interface AskedAgents {
   readonly advice: Advice;
@@ -44,6 +35,7 @@ export async function askAgents(
 ): Promise<AskedAgents> {
   const definitions = resources.filter((one) => attribute(one, "type") !== null);
   const answers = await askOcfAgents(environment, definitions);
+  const ofServices = await askServiceOperations(environment, definitions);
   const byName = new Map(definitions.map((one) => [agentName(one), one]));
   const facts = new Map(
     await Promise.all(
@@ -55,8 +47,8 @@ export async function askAgents(
   );
   return {
     advice: (resource) => {
-      if (attribute(resource, "class") === "systemd") return SYSTEMD;
-      return answers.get(agentName(resource))?.metaData?.actions ?? null;
+      const name = agentName(resource);
+      return ofServices.get(name) ?? answers.get(name)?.metaData?.actions ?? null;
     },
     factsOf: (definition) => facts.get(agentName(definition)) ?? null,
     silent: [...answers].flatMap(([name, { metaData, similar }]) =>

@@ -14,6 +14,7 @@ export {
 export type { AgentClass } from "./installed-agents.ts";
 export { agentsMissingHere } from "./missing-agents.ts";
 export { programsMissingHere } from "./required-programs.ts";
+export { serviceMetaData } from "./service-operations.ts";
 export { refusals } from "./validate-parameters.ts";
 export { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
 export { cloneMetaFor } from "./clone-meta.ts";

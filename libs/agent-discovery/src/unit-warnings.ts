@@ -1,10 +1,13 @@
 /** Warns if a resource's unit on this machine is unfit for a cluster. */
-import { type XmlElement, attribute, definitionsOf } from "@quorate/cib";
+import { readFile } from "node:fs/promises";
+import { type XmlElement, agentName, attribute, definitionsOf, resourcesOf } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { inspectUnits } from "@quorate/machine/agents";
+import { SERVICE_TIMEOUT_MS, launcherWarning } from "@quorate/ocf";
 import { runProcess } from "@quorate/runtime/agents";
 import { remoteAgentsOf } from "./remote-agents.ts";
 import type { AgentEnvironment } from "./remote-agents.ts";
+import { type ServiceUnit, askServiceUnits } from "./service-units.ts";
 
 /** Returns the warnings for `resources`, which are primitives and templates of the CIB `root`. */
 export async function unitWarnings(
@@ -31,4 +34,43 @@ export async function unitWarnings(
     }
   }
   return issues;
+}
+
+/**
+ * Returns the warnings for those of `resources` that are new, or have a new agent. They may not
+ * apply, so neither a later change nor `quorate preflight` repeats them.
+ */
+export async function newUnitWarnings(
+  environment: AgentEnvironment,
+  before: XmlElement,
+  resources: readonly XmlElement[],
+): Promise<readonly Issue[]> {
+  const keyOf = (one: XmlElement): string => `${attribute(one, "id")} ${agentName(one)}`;
+  const old = new Set(resourcesOf(before).map(keyOf));
+  const added = resources.filter((one) => !old.has(keyOf(one)));
+  const services = await askServiceUnits(environment, added);
+  const issues: Issue[] = [];
+  for (const resource of added) {
+    const service = services.get(agentName(resource));
+    const text = service === undefined ? null : await creationWarning(service, agentName(resource));
+    if (text === null) continue;
+    const message = `${attribute(resource, "id")}: ${text}`;
+    issues.push({ severity: "warning", path: "", place: resource.place, message });
+  }
+  return issues;
+}
+
+async function creationWarning(
+  { unit, script }: ServiceUnit,
+  agent: string,
+): Promise<string | null> {
+  if (unit === null || (unit.loadState !== "loaded" && script === null)) {
+    return (
+      `cannot read the unit of ${agent} on this machine. If its stop may take more than ` +
+      `${SERVICE_TIMEOUT_MS / 1_000} s, it needs \`op stop timeout=TIME\`, or the node is fenced`
+    );
+  }
+  const text = script === null ? null : await readFile(script, "latin1").catch(() => "");
+  const warning = launcherWarning(unit, text);
+  return warning === null ? null : `${warning}. See docs/reference/systemd-units.md`;
 }

@@ -35,7 +35,7 @@ export interface InspectCalls {
   explain(request: { resource: ResourceId; node?: NodeName } & JsonOption): Promise<Explanation>;
   /** Lists the answering node's agents of a class: ocf (default), stonith, systemd or lsb. */
   listAgents(standard?: string): Promise<{ node: NodeName; agents: readonly string[] }>;
-  /** Takes a full name. Null means that the agent has no metadata, as for a systemd unit. */
+  /** Takes a full name. Null means that the agent has no metadata. A unit has only actions. */
   describeAgent(agent: string): Promise<AgentMetaData | null>;
   /** Collects a resource's recent operations from all nodes, with the agents' output. */
   resourceLog(request: ResourceLogRequest): Promise<ResourceLog>;

@@ -15,6 +15,7 @@ import type { QuorateConfig } from "@quorate/runtime";
 import { readAgentEnvironment, withAgentEnvironment } from "@quorate/runtime/agents";
 
 export { inspectUnits } from "./inspect-units.ts";
+export { showUnits } from "./show-units.ts";
 export { localFamily } from "./local-distribution.ts";
 
 export interface AgentPlaces {

@@ -7,22 +7,19 @@ import { lstat, readlink } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import {
   ADMIN_UNITS,
-  AGENT_PATH,
   type BootLink,
   type LinkFiles,
-  SHOW_OUTPUT_MAX,
   type UnitHazard,
   type UnitStatus,
   bootHazard,
   bootLinksOf,
   definitionHazards,
   isTemplate,
-  parseUnitStatuses,
-  showArguments,
   startersOf,
 } from "@quorate/ocf";
 import { type AgentType, enabledUnits, unitsOf } from "./enabled-units.ts";
 import type { Run } from "./read-only-command-runner.ts";
+import { showUnits } from "./show-units.ts";
 
 export interface UnitFindings {
   /** The reasons for which the daemon starts at boot. */
@@ -34,7 +31,6 @@ export interface UnitFindings {
 type Statuses = ReadonlyMap<string, UnitStatus>;
 
 const DEFAULT_TARGET = "default.target";
-const TIMEOUT_MS = 5_000;
 /** The longest chain of dependencies that is followed from a unit to the default target. */
 const DEPTH_MAX = 12;
 /** Where dependencies are linked, most important first. Source: systemd.unit(5). */
@@ -106,15 +102,7 @@ async function withStarters(names: readonly string[], run: Run): Promise<Statuse
   const statuses = new Map<string, UnitStatus>();
   let next = [...new Set([...names, DEFAULT_TARGET])];
   for (let depth = 0; depth < DEPTH_MAX && next.length > 0; depth += 1) {
-    const { code, stdout } = await run({
-      command: "systemctl",
-      args: showArguments(next),
-      env: { PATH: AGENT_PATH, LC_ALL: "C" },
-      timeoutMs: TIMEOUT_MS,
-      outputLimit: SHOW_OUTPUT_MAX,
-      cwd: "/",
-    }).result;
-    const found = code === 0 ? parseUnitStatuses(next, stdout) : null;
+    const found = await showUnits(next, run);
     if (found === null) return null;
     for (const [name, status] of found) statuses.set(name, status);
     const starters = [...found.values()].flatMap(startersOf);

@@ -60,15 +60,15 @@ export function withAdvisedOperations(
     const known = old.get(attribute(element, "id")) ?? null;
     if (known === element && defaultMs === oldDefaultMs && !isExact) return element;
     if (isDefinition(element)) {
-      const isReset =
-        isExact && redefined.has(attribute(element, "id")) && advice(element) !== null;
+      const offered = advice(element)?.map((one) => atLeastAsStored(one, known)) ?? null;
+      const isReset = isExact && redefined.has(attribute(element, "id")) && offered !== null;
       if (known === null || isReset)
-        return withOperations(element, newOperations(element, advice(element) ?? [], defaultMs));
+        return withOperations(element, newOperations(element, offered ?? [], defaultMs));
       if (!redefined.has(attribute(element, "id"))) return element;
-      const operations = keptOperations(element, known, { advised: advice(element), defaultMs });
+      const operations = keptOperations(element, known, { advised: offered, defaultMs });
       const kept = withOperations(element, operations);
       // These timeouts were left out because the old default covered them
-      const advised = advice(element) ?? [];
+      const advised = offered ?? [];
       const uncovered = advised.filter(
         (one) => isCovered(one, oldDefaultMs) && !isCovered(one, defaultMs),
       );
@@ -112,6 +112,15 @@ function isDefinition({ name, attributes }: XmlElement): boolean {
 
 function operationsOf(resource: XmlElement): readonly XmlElement[] {
   return children(resource, "operations").flatMap((list) => children(list, "op"));
+}
+
+/** A node that cannot read a unit must not shorten the timeout that another node has derived. */
+function atLeastAsStored(advised: AdvisedOperation, known: XmlElement | null): AdvisedOperation {
+  if (advised.isMinimum !== true || known === null) return advised;
+  const stored = operationsOf(known)
+    .filter((op) => attribute(op, "name") === advised.name)
+    .map((op) => parseIntervalMs(timeoutOf(op) ?? "0"));
+  return { ...advised, timeoutMs: Math.max(advised.timeoutMs ?? 0, ...stored) };
 }
 
 /** Drops the advised timeout if the default in `op_defaults` is at least as long. */

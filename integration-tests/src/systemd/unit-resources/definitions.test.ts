@@ -8,6 +8,7 @@ import {
   UNIT_SITE,
   type UnitCluster,
   WAIT,
+  initScript,
   service,
   withUnits,
 } from "./unit-cluster.ts";
@@ -48,6 +49,70 @@ describe.runIf(HAS_MACHINES)("the definition of a unit", { timeout: LIMIT_MS }, 
     await cluster.here.must("systemctl kill -s KILL edited");
     await expect.poll(() => cluster.failures().length, WAIT).toBe(1);
   });
+
+  const stopTimeout = async (): Promise<string | undefined> =>
+    /op stop [^\n]*timeout=(\w+)/.exec(await cluster.quorate("configure show app"))?.[1];
+
+  test("a clean stop that takes longer than 100 s gets no node fenced", async () => {
+    const slow = service(RUNS, "ExecStop=/bin/sleep 105", "TimeoutStopSec=2min");
+    await cluster.install({ "slow.service": slow });
+    await cluster.create("systemd:slow");
+    await cluster.move(cluster.there);
+    expect([cluster.failures(), cluster.fenced()]).toEqual([[], []]);
+    await cluster.install({ "slow.service": service(RUNS) });
+  });
+
+  test.each([
+    ["resource create app systemd:patient --disabled", "310s"],
+    ["pcs resource create app service:patient --disabled", "310s"],
+    ["configure primitive app systemd:endless meta target-role=Stopped", "540s"],
+    ["resource create app systemd:patients.target --disabled", "310s"],
+    ["resource create app lsb:plain --disabled", "540s"],
+  ])("`%s` gives the stop %s", async (command, timeout) => {
+    await cluster.install({
+      "patients.target": "[Unit]\nWants=patient.service\n",
+      "patient.service": `[Unit]\nPartOf=patients.target\n${service(RUNS, "TimeoutStopSec=300")}`,
+      "endless.service": service(RUNS, "TimeoutStopSec=infinity"),
+      "/etc/init.d/plain": '#!/bin/sh\n[ "$1" != status ] || exit 3\n',
+    });
+    expect(await cluster.quorate(command)).not.toMatch(/cannot read|PID file/);
+    expect(await stopTimeout()).toBe(timeout);
+  });
+
+  test("a node without the unit says so at the creation, and shortens no timeout", async () => {
+    const statement = "primitive app systemd:partial meta target-role=Stopped";
+    await cluster.install({ "partial.service": service(RUNS, "TimeoutStopSec=300") });
+    await cluster.here.must("rm /etc/systemd/system/partial.service; systemctl daemon-reload");
+    const trial = "quorate resource create trial systemd:partial --dry-run --force 2>&1";
+    expect(await cluster.here.must(trial)).toContain("cannot read the unit of systemd:partial");
+    await cluster.quorate(`configure ${statement}`);
+    await cluster.here.must(`echo ${statement} | quorate configure load update -`);
+    expect(await stopTimeout()).toBe("310s");
+  });
+
+  test("the creation of a launcher warns, and nothing fails", async () => {
+    const launcher = service("Type=oneshot", "RemainAfterExit=yes", "ExecStart=/bin/sleep 0");
+    await cluster.install({ "launcher.service": launcher });
+    expect(await warningsFor("systemd:launcher")).toMatch(/warning: trial: .*\(Type=exec/);
+    await cluster.create("systemd:launcher");
+    expect(await cluster.quorate("resource update app meta priority=1")).not.toContain("warning");
+    expect(cluster.failures()).toEqual([]);
+  });
+
+  test.each(["systemd", "lsb"])(
+    "%s: an init script without a PID file gets a warning, and the advice works",
+    async (standard) => {
+      const script = initScript("", "kill $(cat /run/test-daemon.pid)");
+      await cluster.install({ "/etc/init.d/vendor": script });
+      expect(await warningsFor(`${standard}:vendor`)).toContain("add `# pidfile: PATH`");
+      const advised = script.replace("\n", "\n# pidfile: /run/test-daemon.pid\n");
+      await cluster.install({ "/etc/init.d/vendor": advised });
+      expect(await warningsFor(`${standard}:vendor`)).not.toContain("warning");
+      await cluster.create(`${standard}:vendor op monitor interval=2s`);
+      await cluster.here.must("kill -KILL $(cat /run/test-daemon.pid)");
+      await expect.poll(() => cluster.failures().length, WAIT).toBe(1);
+    },
+  );
 
   test("a problem names a drop-in that overrides ours, until it is removed", async () => {
     const file = "/etc/systemd/system/later.service.d/zzzzz.conf";

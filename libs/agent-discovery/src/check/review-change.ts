@@ -27,7 +27,7 @@ import { askAgents } from "../agent-metadata.ts";
 import { pvfs2Warnings } from "../pvfs2-warnings.ts";
 import { programWarnings } from "../required-programs.ts";
 import { setupWarnings } from "../setup-warnings.ts";
-import { unitWarnings } from "../unit-warnings.ts";
+import { newUnitWarnings, unitWarnings } from "../unit-warnings.ts";
 import { type ValidationOptions, hasExclusiveNodes, refusals } from "../validate-parameters.ts";
 import { type CheckEnvironment, checkCib } from "./check-cib.ts";
 import { fenceDeviceWarnings } from "./fence-device-warnings.ts";
@@ -166,6 +166,7 @@ export async function introducedIssues(
     ...(await fenceDeviceWarnings(environment, change)),
     ...(await programWarnings(environment, after, ofMachine, { mayWrite })).map(asUncertain),
     ...(await unitWarnings(environment, after, ofMachine)),
+    ...(await newUnitWarnings(environment, before, ofMachine)),
     ...(await setupWarnings(environment, after, ofMachine)),
     ...(await pvfs2Warnings(environment, { before, after, isLive })),
   ];

@@ -18,6 +18,8 @@ export interface AdvisedOperation {
    * runs only if it is configured.
    */
   readonly depth: number;
+  /** Set if the real need is unknown on this machine, so that a longer stored timeout stays. */
+  readonly isMinimum?: true;
 }
 
 /** Returns the operations advised by the agent of a primitive or template, or null if unknown. */

@@ -1,6 +1,7 @@
 /** The suite `unit-resources` runs the same decisions against a real systemd. */
 import { describe, expect, test } from "vitest";
 import { bootHazard, bootLinksOf, definitionHazards } from "./unit-hazards.ts";
+import { launcherWarning } from "./unit-launchers.ts";
 import { type Relation, scopeOf, widenScope } from "./unit-scope.ts";
 import { type UnitStatus, parseUnitStatuses } from "./unit-status.ts";
 import {
@@ -13,6 +14,7 @@ import {
   startStep,
   stopStep,
 } from "./unit-steps.ts";
+import { stopTimeoutMs } from "./unit-stop-time.ts";
 import { defaultControlGroups, survivorsOf } from "./unit-survivors.ts";
 
 const TRUE = "Type=oneshot;ExecStart={ path=/bin/true }";
@@ -249,5 +251,43 @@ describe("hazards", () => {
   ])("the remedy for $name with $link is $want", ({ name, want, ...files }) => {
     const named = unit("named.service", "inactive");
     expect(bootHazard(name, named, { unit: named, target: BOOT }, files).remedy).toMatch(want);
+  });
+});
+
+test.each([
+  { properties: "TimeoutStopUSec=1min 30s", wantS: 100 },
+  { properties: "TimeoutStopUSec=5s;ExecStop={ path=/bin/a }", wantS: 100 },
+  { properties: "TimeoutStopUSec=5min", wantS: 310 },
+  { properties: "TimeoutStopUSec=2min 500ms", wantS: 131 },
+  { properties: "TimeoutStopUSec=1min;ExecStop={ path=/a };ExecStopPost={ path=/b }", wantS: 190 },
+  { properties: "TimeoutUSec=3min", wantS: 190 },
+  { properties: "TimeoutStopUSec=1h", wantS: 540 },
+  { properties: "TimeoutStopUSec=infinity", wantS: 540 },
+  { properties: "", wantS: 100 },
+])("the stop of a unit with $properties gets $wantS s", ({ properties, wantS }) => {
+  expect(stopTimeoutMs([unit("a.service", "inactive", properties)])).toBe(wantS * 1_000);
+});
+
+describe("launchers", () => {
+  const GENERATED = "Type=forking;RemainAfterExit=yes;SourcePath=/etc/init.d/a";
+  const DEBIAN = ". /lib/lsb/init-functions";
+
+  test.each([
+    ["Type=oneshot;RemainAfterExit=yes;ExecStart={ path=/bin/docker }", null, "Type=exec"],
+    [GENERATED, null, "# pidfile:"],
+    [GENERATED, DEBIAN, "# pidfile:"],
+    ["LoadState=not-found", DEBIAN, "# pidfile:"],
+  ])("%s with the script %s gets a warning that names %s", (properties, script, remedy) => {
+    expect(launcherWarning(unit("a.service", "inactive", properties), script)).toContain(remedy);
+  });
+
+  test.each([
+    ["a daemon", "Type=forking;RemainAfterExit=no", null],
+    ["a wrapper, which has a warning of its own", `${TRUE};RemainAfterExit=yes`, null],
+    ["a script with a status action of its own", GENERATED, "status) pidof a"],
+    ["a script that bypasses systemd", GENERATED, `SYSTEMCTL_SKIP_REDIRECT=1\n${DEBIAN}`],
+    ["a new script with a PID file", "LoadState=not-found", `# pidfile: /run/a.pid\n${DEBIAN}`],
+  ])("%s gets none", (_, properties, script) => {
+    expect(launcherWarning(unit("a.service", "inactive", properties), script)).toBeNull();
   });
 });

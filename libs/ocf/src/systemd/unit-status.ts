@@ -20,6 +20,11 @@ export interface UnitStatus {
   readonly serviceType: string;
   /** The executables of `ExecStart=`. */
   readonly programs: readonly string[];
+  readonly remainsAfterExit: boolean;
+  /** The number of commands in `ExecStop=` and `ExecStopPost=`. */
+  readonly stopCommands: number;
+  /** How long systemd waits for each step of a stop. It may be infinite, and is 0 for a target. */
+  readonly stopWaitMs: number;
   readonly killMode: string;
   readonly restart: string;
   readonly refusesManualStop: boolean;
@@ -60,6 +65,11 @@ const PROPERTIES = [
   "ReloadResult",
   "Type",
   "ExecStart",
+  "ExecStop",
+  "ExecStopPost",
+  "RemainAfterExit",
+  "TimeoutStopUSec",
+  "TimeoutUSec",
   "KillMode",
   "Restart",
   "RefuseManualStop",
@@ -99,6 +109,13 @@ const ACTIVITY: ReadonlyMap<string, Activity> = new Map([
   ["maintenance", "stopped"],
   ["activating", "changing"],
   ["deactivating", "changing"],
+]);
+
+const TIME_UNITS_MS: ReadonlyMap<string, number> = new Map([
+  ["us", 0.001],
+  ["ms", 1],
+  ["s", 1_000],
+  ["min", 60_000],
 ]);
 
 /** Classifies an `ActiveState`. Returns null for an unknown state. */
@@ -181,6 +198,9 @@ function statusOf(block: Block): UnitStatus | null {
     reloadResult: text("ReloadResult"),
     serviceType: text("Type"),
     programs: (block.get("ExecStart") ?? []).flatMap((one) => /path=(\S+)/.exec(one)?.[1] ?? []),
+    remainsAfterExit: text("RemainAfterExit") === "yes",
+    stopCommands: (block.get("ExecStop")?.length ?? 0) + (block.get("ExecStopPost")?.length ?? 0),
+    stopWaitMs: timeSpanMs(text("TimeoutStopUSec") || text("TimeoutUSec")),
     killMode: text("KillMode"),
     restart: text("Restart"),
     refusesManualStop: text("RefuseManualStop") === "yes",
@@ -198,6 +218,16 @@ function statusOf(block: Block): UnitStatus | null {
     wantedBy: list("WantedBy", "RequiredBy", "BoundBy", "UpheldBy"),
     wants: list("Wants", "Requires"),
   };
+}
+
+/** Reads a time such as `1min 30s`. From an hour on, it counts as infinite, as `infinity` does. */
+function timeSpanMs(value: string): number {
+  const parts = wordsOf(value).map((word) => {
+    const [, count, unit = ""] = /^([\d.]+)([a-z]+)$/.exec(word) ?? [];
+    const unitMs = TIME_UNITS_MS.get(unit);
+    return unitMs === undefined ? Infinity : Number(count) * unitMs;
+  });
+  return parts.reduce((sum, ms) => sum + ms, 0);
 }
 
 /** Splits a list. systemctl quotes the items that contain a backslash, such as `a\x2db.mount`. */

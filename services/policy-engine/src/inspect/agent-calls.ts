@@ -36,15 +36,20 @@ export function agentCalls(parts: {
       return { node, agents: await installedAgents(agentEnvironment(config), standard) };
     }, log),
     describeAgent: rpcHandler(async ({ agent }: DescribeAgentRequestProto) => {
-      const { findAgent, metaDataOf } = await import("@quorate/agent-discovery");
+      const { definitionOf, findAgent, metaDataOf, serviceMetaData } =
+        await import("@quorate/agent-discovery");
       if (describing >= CONCURRENT_MAX)
         throw new QuorateError("QUORATE_OVERLOADED", "too many agents are being described at once");
       const environment = agentEnvironment(config);
       describing += 1;
-      const metadata = await metaDataOf(environment, agent).finally(() => (describing -= 1));
-      if (metadata === null && (await findAgent(environment, agent)).kind !== "found")
-        throw new QuorateError("QUORATE_NOT_FOUND", `${node} has no agent ${agent}`);
-      return { metadata };
+      try {
+        const metadata = await metaDataOf(environment, agent);
+        if (metadata === null && (await findAgent(environment, agent)).kind !== "found")
+          throw new QuorateError("QUORATE_NOT_FOUND", `${node} has no agent ${agent}`);
+        return { metadata: metadata ?? (await serviceMetaData(environment, definitionOf(agent))) };
+      } finally {
+        describing -= 1;
+      }
     }, log),
   };
 }

@@ -2,10 +2,11 @@
  * Prints the OCF meta-data of an agent. It is generated for the agents that have none: systemd
  * units, init scripts and built-in fence devices.
  */
-import { definitionOf, findAgent, runAgent } from "@quorate/agent-discovery";
+import { askAgents, definitionOf, findAgent, runAgent } from "@quorate/agent-discovery";
 import { CommandFailure, EXIT, type CliEnvironment, replaceOutputFile } from "@quorate/cli";
 import { builtInDeviceParameters } from "@quorate/fencing-gateway";
-import { agentErrorText, parseMetaData } from "@quorate/ocf";
+import { SERVICE_TIMEOUT_MS, agentErrorText, parseMetaData } from "@quorate/ocf";
+import { parseFullAgentName } from "@quorate/operations";
 import { type AdvertisedAction, metadataLines } from "../options/metadata-xml.ts";
 import { OPTION_LISTS } from "../options/option-lists.ts";
 import { type OutputGiven, wantsXml, writeResult } from "../output.ts";
@@ -13,7 +14,6 @@ import { pacemakerRaw, textElement } from "../pacemaker-result.ts";
 import type { ToolContext } from "../tool.ts";
 
 const TIMEOUT_MS = 20_000;
-const SPEC = /^(?:ocf:[^:]+|stonith|systemd|service|lsb):[^:]+$/;
 /** pcs and crmsh ask this daemon for the parameters that all fence devices have. */
 const FENCER = "pacemaker-fenced";
 
@@ -39,7 +39,7 @@ export async function printMetadata(
 async function metadataOf(spec: string, environment: CliEnvironment): Promise<string> {
   if (spec === FENCER)
     return textOf(metadataLines({ ...OPTION_LISTS.fencing(), name: FENCER, actions: [] }));
-  if (!SPEC.test(spec)) {
+  if (parseFullAgentName(spec) === null) {
     const expected = "expected ocf:PROVIDER:AGENT, or CLASS:AGENT such as systemd:nginx";
     throw new CommandFailure(EXIT.notFound, `${spec} is not the name of an agent: ${expected}`);
   }
@@ -48,9 +48,12 @@ async function metadataOf(spec: string, environment: CliEnvironment): Promise<st
   if (standard !== "ocf" && standard !== "stonith") {
     if ((await findAgent(environment, spec)).kind !== "found") throw notInstalled(spec);
     const about = `Starts, stops and monitors ${type} through the init system`;
-    return textOf(metadataLines({ name: type, about, parameters: [], actions: actionsOf(100) }));
+    const { advice } = await askAgents(environment, [definition]);
+    const stopMs = advice(definition)?.find(({ name }) => name === "stop")?.timeoutMs;
+    const actions = actionsOf(SERVICE_TIMEOUT_MS, stopMs ?? SERVICE_TIMEOUT_MS);
+    return textOf(metadataLines({ name: type, about, parameters: [], actions }));
   }
-  const device = { name: type, about: `The fence device ${type}`, actions: actionsOf(20) };
+  const device = { name: type, about: `The fence device ${type}`, actions: actionsOf(TIMEOUT_MS) };
   const builtIn = standard === "stonith" ? builtInDeviceParameters(type) : null;
   if (builtIn !== null) {
     const parameters = builtIn.map(({ name }) => ({ name, type: "string", about: SEE_DEVICES }));
@@ -78,11 +81,11 @@ const SEE_DEVICES = "See reference/fence-devices.md in Quorate's documentation";
 /** The cluster starts and stops a fence device without its agent, which therefore lists neither. */
 const START_STOP = '<action name="start" timeout="20s"/><action name="stop" timeout="20s"/>';
 
-function actionsOf(seconds: number): readonly AdvertisedAction[] {
-  const timeout = `${seconds}s`;
+function actionsOf(timeoutMs: number, stopMs = timeoutMs): readonly AdvertisedAction[] {
+  const timeout = `${timeoutMs / 1_000}s`;
   return [
     { name: "start", timeout },
-    { name: "stop", timeout },
+    { name: "stop", timeout: `${stopMs / 1_000}s` },
     { name: "monitor", timeout, interval: "60s" },
     { name: "meta-data", timeout: "5s" },
   ];
