@@ -25,8 +25,8 @@ export const WITHOUT_PROVIDER = "assumed stopped, because a resource that it nee
  */
 export const BLOCKS_META = "quorate_blocks";
 /**
- * On a stop: it was deferred, and another node now needs the resource. On a start or probe: the
- * resource's start has failed on this node, and a copy that runs ends that failure.
+ * On a stop: it was deferred, and another node now needs the resource. On a start: the last one
+ * has failed on this node, and a success ends that failure.
  */
 export const RETRY_META = "quorate_retry";
 /**

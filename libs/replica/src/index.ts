@@ -206,4 +206,3 @@ export {
   wasFoundActive,
 } from "./state/missing-providers.ts";
 export { isUnusedInBoot } from "./state/used-copies.ts";
-export { hasFailCount } from "./state/failed-monitors.ts";

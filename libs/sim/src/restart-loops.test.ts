@@ -74,8 +74,9 @@ test("without another node the restarts go on, and a healthy copy then stays", (
   expect(conditions(site)).not.toMatch(/db/);
 });
 
-test("if it dies on every node, it stops moving", () => {
-  const site = diesOn(settled(), ["n1", "n2", "n3"], 900_000);
+test.each([0, "90s"])("if it dies everywhere, it stops moving (failure-timeout %s)", (timeout) => {
+  const defaults = { "failure-timeout": timeout };
+  const site = diesOn(settled({ defaults }), ["n1", "n2", "n3"], 900_000);
   expect(new Set(startNodes(site))).toEqual(new Set(["n1", "n2", "n3"]));
   expect(new Set(startNodes(site).slice(-6)).size).toBe(1);
 });

@@ -116,6 +116,32 @@ describe("a start that has failed on every node", () => {
     expect(starts(site)).toHaveLength(3);
   });
 
+  test("stays refused when the node that has refused it goes down", () => {
+    const site = broken({}, ({ node }) => (node === "n3" ? 6 : 1));
+    site.node("n3").powerOff();
+    site.run(3 * MINUTE_MS);
+    expect(starts(site).filter(({ node }) => node !== "n3")).toHaveLength(2);
+  });
+
+  test("gets a new series only on the node that was cleaned up", () => {
+    const site = broken();
+    site.run(12 * MINUTE_MS);
+    site.calls.length = 0;
+    site.cleanup("db", "n1");
+    site.run(MINUTE_MS);
+    expect(starts(site).map(({ node }) => node)).toEqual(["n1", "n1", "n1"]);
+  });
+
+  test("is critical during a try that follows a maintenance", () => {
+    const site = broken();
+    site.takesMs = ({ task }) => (task === "start" ? 15_000 : 50);
+    site.meta("db", { "is-managed": false });
+    site.run(3 * MINUTE_MS);
+    site.meta("db", { "is-managed": true });
+    site.run(8_000);
+    expect(conditions(site)).toMatch(/critical: db .* is being tried again/);
+  });
+
   test("is not tried again where it has timed out", () => {
     const site = broken();
     let timeouts = 0;
@@ -147,13 +173,24 @@ describe("a retry", () => {
     expect(new Set(site.changes(sinceMs))).toEqual(new Set(expected));
   });
 
-  test.each(["n1", "n3"])("adopts a copy that was started by hand on %s", (node) => {
+  test.each(["n1", "n3"])("is skipped while a copy runs by hand on %s", (node) => {
     const site = broken();
     const sinceMs = site.now;
     site.node(node).agents.active.add("db");
     site.run(3 * MINUTE_MS);
     expect([site.on("db"), site.changes(sinceMs)]).toEqual([[node], []]);
-    expect(conditions(site)).not.toMatch(/critical/);
+    expect(conditions(site)).toMatch(new RegExp(`db .*on ${node}.*cluster`));
+    site.node(node).agents.lose("db");
+    repair(site);
+    site.need("db", () => site.on("db").length > 0, 2 * MINUTE_MS);
+  });
+
+  test("touches neither the disk nor a copy that runs by hand beside it", () => {
+    const site = broken({ resources: group("g", "disk", "db"), constraints: "" });
+    const sinceMs = site.now;
+    site.nodes.find(({ name }) => name !== site.on("disk")[0]).agents.active.add("db");
+    site.run(3 * MINUTE_MS);
+    expect(site.changes(sinceMs)).toEqual([]);
   });
 
   test("whose stop fails blocks the resource, and fences nobody", () => {
@@ -205,6 +242,19 @@ describe("a node on which a start failed long ago", () => {
     expect([site.on("db"), starts(site).length]).toEqual([["n3"], 3]);
     return site;
   }
+
+  test("is not fenced if the promotion and the stop fail after its retry", () => {
+    const site = new ScriptedSite({ resources: promotable("db") });
+    site.exitCode = ({ task, node }) => (task === "start" && node !== "n3" ? 1 : null);
+    site.need("a primary", () => site.on("db", "promoted").length > 0);
+    site.run(2 * MINUTE_MS);
+    site.exitCode = ({ resource, task, node }) =>
+      resource === "db" && node !== "n3" && ["promote", "demote", "stop"].includes(task) ? 1 : null;
+    site.attribute("n3", "standby", "on");
+    site.run(MINUTE_MS);
+    expect(site.offs).toEqual([]);
+    expect(conditions(site)).toMatch(/its stop there has failed/);
+  });
 
   test("is tried at once when the service's node is lost", () => {
     const site = onLastNode();

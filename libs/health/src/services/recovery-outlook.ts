@@ -18,19 +18,23 @@ export interface AvoidedNode {
 
 export interface RecoveryOutlook {
   readonly nextTries: readonly NextTry[];
+  /** The top-level resources whose retry is planned or in progress. */
+  readonly triedResources: readonly ResourceId[];
   readonly avoidedNodes: readonly AvoidedNode[];
 }
 
 export function withRecovery(
   shortfalls: readonly Shortfall[],
-  { nextTries = [], avoidedNodes = [] }: Partial<RecoveryOutlook>,
+  { nextTries = [], triedResources = [], avoidedNodes = [] }: Partial<RecoveryOutlook>,
 ): readonly Shortfall[] {
   const tries = new Map(nextTries.map((one) => [one.resource, nextTryText(one)]));
   const isBanned = ({ resource, node }: AvoidedNode): boolean =>
     shortfalls.some((one) => one.resource === resource && one.node === node);
   return [
     ...shortfalls.map((one) => {
-      const next = one.needs === undefined ? undefined : tries.get(one.resource!);
+      if (one.needs === undefined) return one;
+      if (triedResources.includes(one.resource!)) return whileTried(one);
+      const next = tries.get(one.resource!);
       return next === undefined ? one : { ...one, cause: `${one.cause}. ${next}` };
     }),
     ...avoidedNodes
@@ -39,12 +43,27 @@ export function withRecovery(
   ];
 }
 
+/** A retry is less likely to succeed than other planned work, so the outage stands. */
+function whileTried({ awaits: _awaits, extraMs: _extraMs, ...outage }: Shortfall): Shortfall {
+  const name =
+    outage.name === "resource-stopped/waiting" ? "resource-stopped/unplaced" : outage.name;
+  return {
+    ...outage,
+    name,
+    cause: `a failed start is being tried again; ${endText(outage.resource!)}`,
+  };
+}
+
 export function nextTryText({ resource, atMs, lastAtMs }: NextTry): string {
   const when =
     atMs === lastAtMs
       ? `The last try is at ${clockTime(atMs)} UTC`
       : `The next try is at ${clockTime(atMs)} UTC, and the last at ${clockTime(lastAtMs)}`;
-  return `${when}; \`quorate resource unmanage ${resource}\` ends the retries`;
+  return `${when}; ${endText(resource)}`;
+}
+
+function endText(resource: ResourceId): string {
+  return `\`quorate resource unmanage ${resource}\` ends the retries`;
 }
 
 function clockTime(atMs: WallMs): string {

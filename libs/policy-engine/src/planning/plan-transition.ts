@@ -30,7 +30,7 @@ import { FACT_RULES, GRAPH_RULES, PLACEMENT_RULES } from "./rules/all-rules.ts";
 import { trialsOfAttachment } from "./rules/attached-nodes.ts";
 import { CYCLING } from "./rules/placement-cycles.ts";
 import { avoidedNodes, trialsOfRestartLoops } from "./rules/restart-loops.ts";
-import { nextTries, trialsOfRetries } from "./rules/retried-starts.ts";
+import { nextTries, trialsOfRetries, triedResources } from "./rules/retried-starts.ts";
 import type { Draft, Restriction, Ruling, Snapshot, Trials } from "./rules/rule.ts";
 import { assumeCopies } from "./rules/uncertain-copies.ts";
 import { runTrials } from "./run-trials.ts";
@@ -167,6 +167,7 @@ function planOf(draft: Draft): Plan {
     heldProbes: heldProbes(full, graph),
     cycling: [...new Set(cycling.map(({ resource }) => resource))].sort(),
     nextTries: nextTries(draft),
+    triedResources: triedResources(draft),
     avoidedNodes: avoidedNodes(draft),
     looks: draft.facts.needsLooks ? planLooks(graph, draft) : [],
   };

@@ -6,6 +6,7 @@
  * continues the same pause.
  */
 import type { MonotonicMs, NodeName, ResourceId, Time, WallMs } from "@quorate/core";
+import { isRetry } from "@quorate/executor";
 import type { Action } from "@quorate/transition";
 import {
   type FailureStreak,
@@ -79,6 +80,8 @@ export class RestartPauses {
   before(action: Action, { replica, time, emit }: PauseContext): number {
     const { task, resource, node } = action;
     if (!STARTING_TASKS.has(task) || resource === null || node === null) return 0;
+    // A retry has had its own pause
+    if (isRetry(action)) return 0;
     const key = streakKey({ resource, node });
     const pause = restartPause(replica, { resource, node }, time.wallMs);
     if (pause === null) {

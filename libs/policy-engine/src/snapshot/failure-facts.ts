@@ -1,14 +1,6 @@
 /** Times the retries of failed starts, and lists restart loops. Source: docs/adr/0054-retries.md. */
-import { RETRY_LEVEL, type WallMs } from "@quorate/core";
-import {
-  type FailedStart,
-  type FailedStarts,
-  type Replica,
-  hasFailCount,
-  isStanding,
-  nodeState,
-  roleLostAtMs,
-} from "@quorate/replica";
+import { RETRY_LEVEL, type ResourceId, type WallMs } from "@quorate/core";
+import { type FailedStart, type Replica, isStanding, roleLostAtMs } from "@quorate/replica";
 import type { Facts, Retry } from "./facts.ts";
 
 type Source = Pick<Replica, "cib" | "notes" | "featureLevel">;
@@ -21,44 +13,53 @@ const LAST_TRY_MS = { ordinary: 10 * 60_000, disk: 60 * 60_000 };
 /** The nodes are tried one after another. A try that is later than this is dropped. */
 const LATE_MS_MAX = 60_000;
 
-export function failureFacts(source: Source): Pick<Facts, "retries" | "restartLoops"> {
-  const { cib, notes, featureLevel } = source;
-  const restartLoops = [...notes.restartLoops.values()].filter(({ resource, node }) => {
-    const state = nodeState(cib, node);
-    return state !== null && hasFailCount(state, resource);
-  });
+/** `skipped` says when a look last kept each resource from being tried. */
+export function failureFacts(
+  source: Source,
+  skipped: ReadonlyMap<ResourceId, WallMs> = new Map(),
+): Pick<Facts, "retries" | "restartLoops"> {
+  const { notes, featureLevel } = source;
   const noted = featureLevel < RETRY_LEVEL ? [] : [...notes.failedStarts];
-  const retries = noted.flatMap(([id, known]) =>
-    retriesOf(source, known, roleLostAtMs(source, id, known.role)),
-  );
+  const retries = noted.flatMap(([id, { role, refusal, failures }]) => {
+    const lostAtMs = roleLostAtMs(source, id, role);
+    const isOpen = lostAtMs !== null && (refusal === undefined || refusal.failedAtMs < lostAtMs);
+    return failures
+      .filter((failure) => isStanding(source, failure))
+      .map((failure): Retry => {
+        const { resource, node } = failure;
+        const times =
+          isOpen && timesOf(failure, { lostAtMs, skippedAtMs: skipped.get(resource) ?? -1 });
+        return { resource, node, ...(times && { times }) };
+      });
+  });
+  const restartLoops = Array.from(notes.restartLoops.values(), ({ resource, node }) => ({
+    resource,
+    node,
+  }));
   return { retries, restartLoops };
 }
 
-/** `lostAtMs` is null while the resource serves. The oldest failure comes first. */
-function retriesOf(source: Source, known: FailedStarts, lostAtMs: WallMs | null): readonly Retry[] {
-  const standing = known.failures.filter((one) => isStanding(source, one));
-  const isOfOutage = ({ failedAtMs }: FailedStart): boolean => failedAtMs >= (lostAtMs ?? Infinity);
-  const isRefused = standing.some((one) => one.kind === "refusal" && isOfOutage(one));
-  return standing.map((failure): Retry => {
-    const { resource, node, kind } = failure;
-    if (lostAtMs === null || isRefused || kind === "refusal" || kind === "timeout")
-      return { resource, node };
-    const sinceMs = Math.max(known.sinceMs, lostAtMs);
-    const lastAtMs = sinceMs + LAST_TRY_MS[kind];
-    const dueAtMs = isOfOutage(failure) ? nextTry(failure, { sinceMs, lastAtMs }) : lostAtMs;
-    if (dueAtMs === null) return { resource, node };
-    return { resource, node, times: { dueAtMs, lastAtMs, untilMs: lastAtMs + LATE_MS_MAX } };
-  });
+function timesOf(
+  { kind, beganAtMs, failedAtMs, sinceMs: ownSinceMs }: FailedStart,
+  { lostAtMs, skippedAtMs }: { readonly lostAtMs: WallMs; readonly skippedAtMs: WallMs },
+): Retry["times"] {
+  if (kind === "refusal" || kind === "timeout") return undefined;
+  const sinceMs = Math.max(ownSinceMs, lostAtMs);
+  const lastAtMs = sinceMs + LAST_TRY_MS[kind];
+  const triedAtMs = Math.max(beganAtMs, skippedAtMs);
+  if (triedAtMs >= lastAtMs) return undefined;
+  // A failure that is older than the outage says little about the present
+  const dueAtMs =
+    Math.max(failedAtMs, skippedAtMs) < lostAtMs
+      ? lostAtMs
+      : Math.max(Math.min(nextTry(sinceMs, triedAtMs), lastAtMs), failedAtMs + FIRST_PAUSE_MS);
+  return { dueAtMs, lastAtMs, untilMs: lastAtMs + LATE_MS_MAX };
 }
 
 /** The times are fixed, so that slow failures do not stretch the series. */
-function nextTry(
-  { beganAtMs, failedAtMs }: FailedStart,
-  { sinceMs, lastAtMs }: { readonly sinceMs: WallMs; readonly lastAtMs: WallMs },
-): WallMs | null {
-  if (beganAtMs >= lastAtMs) return null;
+function nextTry(sinceMs: WallMs, triedAtMs: WallMs): WallMs {
   let atMs = sinceMs + FIRST_PAUSE_MS;
-  for (let pauseMs = 2 * FIRST_PAUSE_MS; atMs <= beganAtMs; pauseMs *= 2)
+  for (let pauseMs = 2 * FIRST_PAUSE_MS; atMs <= triedAtMs; pauseMs *= 2)
     atMs += Math.min(pauseMs, PAUSE_MS_MAX);
-  return Math.max(Math.min(atMs, lastAtMs), failedAtMs + FIRST_PAUSE_MS);
+  return atMs;
 }

@@ -1,5 +1,5 @@
 /** Reads from the holder ledger what the operation history cannot show to the planner. */
-import type { NodeName, ResourceId } from "@quorate/core";
+import type { NodeName, ResourceId, WallMs } from "@quorate/core";
 import {
   type Holder,
   type Rechecks,
@@ -30,6 +30,8 @@ export interface DcView {
   readonly disputed?: readonly Place[];
   /** The places that a look's finding has outdated. */
   readonly found?: readonly Place[];
+  /** When a look last kept each resource from being tried again. */
+  readonly skippedRetries?: ReadonlyMap<ResourceId, WallMs>;
   /** Replaces the ledger's note, to which it adds the maintenances that a rule has ended. */
   readonly rechecks?: Rechecks;
 }

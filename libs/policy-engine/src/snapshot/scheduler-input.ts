@@ -44,7 +44,7 @@ export function editableInput(replica: InputState, dc: DcView | null = null): Ci
     copies,
     ...ledgerFacts(replica, dc),
     ...roleFacts(replica),
-    ...failureFacts(replica),
+    ...failureFacts(replica, dc?.skippedRetries),
   };
   return withFacts(withStoppedNodes(known, replica), facts);
 }

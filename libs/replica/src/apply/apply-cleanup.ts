@@ -14,7 +14,7 @@ import { acceptDisk } from "../state/disk-records.ts";
 import { withoutFailedStarts } from "../state/drill-state.ts";
 import { draft } from "../state/event-draft.ts";
 import { failedResource } from "../state/failed-monitors.ts";
-import { forgetFailedStarts } from "../state/failed-starts.ts";
+import { cleanUpFailedStarts } from "../state/failed-starts.ts";
 import { forgetFailures } from "../state/failure-streaks.ts";
 import { type Holder, holdersOf, removeHolders } from "../state/holder-ledger.ts";
 import { markLocally } from "../state/local-marks.ts";
@@ -56,10 +56,7 @@ export function applyCleanup(replica: Replica, command: Cleanup): Applied {
   if (!topOf.has(resource) && !names.some(hasHistory) && !wasHeld)
     return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no resource ${resource}` } };
   forgetFailures(replica, (id) => covers(replica, command, id), node);
-  forgetFailedStarts(
-    replica,
-    (one) => covers(replica, command, one.resource) && (node ?? one.node) === one.node,
-  );
+  cleanUpFailedStarts(replica, (id) => covers(replica, command, id), node);
   for (const [id, lost] of replica.notes.lostCopies)
     if (covers(replica, command, id) && (node ?? lost) === lost)
       replica.notes.lostCopies.delete(id);

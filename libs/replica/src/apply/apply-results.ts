@@ -115,7 +115,7 @@ function applyResult(
   if (failed) return [countFailure(replica, node, result, atMs)];
   forgetClearedFailure(replica, node, resource);
   endUnwatchedFailures(replica, node, [result]);
-  endRetriedFailures(replica, node, [result]);
+  endRetriedFailures(replica, { node, atMs }, [result]);
   const events: EventDraft[] = [];
   const past: Readonly<
     Record<string, "started" | "stopped" | "promoted" | "demoted" | "migrated">

@@ -190,7 +190,7 @@ export function applyJoined(
       : joined;
   });
   endUnwatchedFailures(replica, node, current.history);
-  endRetriedFailures(replica, node, current.history);
+  endRetriedFailures(replica, { node, atMs }, current.history);
   if (replica.featureLevel >= OUTAGE_EVENTS_LEVEL) forgetUndisplaced(replica, node);
   if (crmdBefore === "online") return { events: failures, error: null };
   return {

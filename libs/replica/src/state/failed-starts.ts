@@ -4,8 +4,8 @@
  */
 import { attribute } from "@quorate/cib";
 import { type NodeName, RETRY_LEVEL, type ResourceId, type WallMs } from "@quorate/core";
-import { type OperationResult, isProbe, isRetry, startFailureOf } from "@quorate/executor";
-import { meansActive } from "@quorate/ocf";
+import { type OperationResult, isRetry, startFailureOf } from "@quorate/executor";
+import { OCF_EXIT } from "@quorate/ocf";
 import { withCleanupMarks } from "./cleaned-history.ts";
 import { STARTING_TASKS, forgetFailures } from "./failure-streaks.ts";
 import type { FailedStart, FailedStarts, Place } from "./ledger-notes.ts";
@@ -20,6 +20,9 @@ import {
   transientAttributes,
   withTransientAttributes,
 } from "./status-section.ts";
+
+/** Nodes whose first failures are this close share the times of their retries. */
+const ROUND_MS = 60_000;
 
 type Noted = Pick<Replica, "notes">;
 
@@ -38,10 +41,16 @@ export function noteFailedStart(
   const known = replica.notes.failedStarts.get(id);
   const role = meta["promoted_max"] === undefined ? "started" : "promoted";
   const lostAtMs = roleLostAtMs(replica, id, role);
-  const hasServedSince = known === undefined || lostAtMs === null || lostAtMs > known.sinceMs;
+  const isInOutage = (sinceMs?: WallMs): boolean =>
+    sinceMs !== undefined && lostAtMs !== null && lostAtMs <= sinceMs;
+  const [earlier, others] = [
+    known?.failures.find(isHere),
+    known?.failures.filter((one) => !isHere(one)) ?? [],
+  ];
   // The promotion that follows a retried start is planned later, and has no mark
-  const followsRetry = task === "promote" && known?.failures.find(isHere)?.isRetry === true;
-  const isRetried = isRetry(operation) || (followsRetry && !hasServedSince);
+  const followsRetry = task === "promote" && isInOutage(earlier?.restartedAtMs);
+  const isRetried = isRetry(operation) || followsRetry;
+  const continues = isRetried && isInOutage(earlier?.sinceMs);
   const failure: FailedStart = {
     resource,
     node,
@@ -50,12 +59,21 @@ export function noteFailedStart(
     kind: startFailureOf(result),
     beganAtMs: atMs - execMs,
     failedAtMs: atMs,
+    sinceMs: continues ? earlier!.sinceMs : atMs,
     isRetry: isRetried,
+    ...(followsRetry && { restartedAtMs: earlier!.restartedAtMs! }),
   };
+  const isSameRound = (one: FailedStart): boolean =>
+    !continues && one.failedAtMs <= one.sinceMs && atMs - one.failedAtMs < ROUND_MS;
+  const kept = known?.refusal?.node === node ? undefined : known?.refusal;
+  const refusal = failure.kind === "refusal" ? { node, failedAtMs: atMs } : kept;
   replica.notes.failedStarts.set(id, {
     role,
-    sinceMs: isRetried && !hasServedSince ? known.sinceMs : atMs,
-    failures: [...(known?.failures ?? []).filter((one) => !isHere(one)), failure],
+    ...(refusal && { refusal }),
+    failures: [
+      ...others.map((one) => (isSameRound(one) ? { ...one, sinceMs: atMs } : one)),
+      failure,
+    ],
   });
 }
 
@@ -82,7 +100,7 @@ export function hasFailedRetry(source: Noted & Pick<Replica, "cib">, place: Plac
     .some((failure) => failure.isRetry && isStanding(source, failure));
 }
 
-export function forgetFailedStarts(
+function forgetFailedStarts(
   { notes: { failedStarts } }: Noted,
   matches: (failure: FailedStart) => boolean,
 ): void {
@@ -91,6 +109,18 @@ export function forgetFailedStarts(
     if (failures.length === 0) failedStarts.delete(id);
     else failedStarts.set(id, { ...known, failures });
   }
+}
+
+/** A cleanup on any node also ends a refusal. */
+export function cleanUpFailedStarts(
+  replica: Noted,
+  covers: (resource: ResourceId) => boolean,
+  node: NodeName | null,
+): void {
+  const { failedStarts } = replica.notes;
+  for (const [id, { role, failures }] of failedStarts)
+    if (covers(id)) failedStarts.set(id, { role, failures });
+  forgetFailedStarts(replica, (one) => covers(one.resource) && (node ?? one.node) === one.node);
 }
 
 /** Call after a command that may have ended a boot, or deleted primitives. */
@@ -104,23 +134,26 @@ export function pruneFailedStarts(replica: Replica): void {
 }
 
 /**
- * Clears the failure that a retry has overcome, or that a copy started by hand contradicts.
- * Call when the history has these results: a single one, or all that an executor remembers.
+ * Clears the failure that a retry has overcome. Call when the history has these results: a single
+ * one, or all that an executor remembers.
  */
 export function endRetriedFailures(
   replica: Replica,
-  node: NodeName,
+  { node, atMs }: { readonly node: NodeName; readonly atMs: WallMs },
   results: readonly OperationResult[],
 ): void {
   if (replica.featureLevel < RETRY_LEVEL) return;
   for (const { operation, status, rc, callId } of results) {
-    const showsCopy = operation.task === "start" ? rc === 0 : isProbe(operation) && meansActive(rc);
-    if (isRetry(operation) && status === "done" && showsCopy)
-      endFailure(replica, { resource: operation.resource, node }, callId);
+    if (operation.task === "start" && isRetry(operation) && status === "done" && rc === OCF_EXIT.ok)
+      endFailure(replica, { resource: operation.resource, node }, { callId, atMs });
   }
 }
 
-function endFailure(replica: Replica, { resource, node }: Place, callId: number): void {
+function endFailure(
+  replica: Replica,
+  { resource, node }: Place,
+  { callId, atMs }: { readonly callId: number; readonly atMs: WallMs },
+): void {
   const history = resourceHistory(replica.cib, node, resource);
   const failure = history === null ? null : lastFailureOf(history);
   if (history === null || (failure !== null && Number(attribute(failure, "call-id")) >= callId))
@@ -147,7 +180,7 @@ function endFailure(replica: Replica, { resource, node }: Place, callId: number)
   const known = replica.notes.failedStarts.get(configuredId(resource));
   if (known === undefined) return;
   const failures = known.failures.map((one) =>
-    one.resource === resource && one.node === node ? { ...one, isRetry: true } : one,
+    one.resource === resource && one.node === node ? { ...one, restartedAtMs: atMs } : one,
   );
   replica.notes.failedStarts.set(configuredId(resource), { ...known, failures });
 }

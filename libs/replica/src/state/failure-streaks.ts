@@ -70,7 +70,8 @@ export function noteResult(
   const bootId = replica.nodes.get(node)?.bootId ?? null;
   const definition = definitionOf(replica, resource);
   const count = continues ? streak.count + 1 : 1;
-  if (!begins && count >= LOOPING_FAILURES) replica.notes.restartLoops.set(key, place);
+  if (!begins && count >= LOOPING_FAILURES)
+    replica.notes.restartLoops.set(key, { ...place, bootId });
   else replica.notes.restartLoops.delete(key);
   replica.failureRows.set(key, {
     ...place,
@@ -91,17 +92,22 @@ export function forgetFailures(
   matches: (resource: ResourceId) => boolean,
   node: NodeName | null,
 ): void {
-  for (const [key, streak] of replica.failureRows) {
-    if (matches(streak.resource) && (node === null || node === streak.node))
-      replica.failureRows.delete(key);
-  }
+  for (const places of [replica.failureRows, replica.notes.restartLoops])
+    for (const [key, place] of places)
+      if (matches(place.resource) && (node === null || node === place.node)) places.delete(key);
 }
 
-/** Call after a command that may have cleared fail counts. */
-export function pruneRestartLoops({ cib, notes: { restartLoops } }: Replica): void {
-  for (const [key, { resource, node }] of restartLoops) {
-    const state = nodeState(cib, node);
-    if (state === null || !hasFailCount(state, resource)) restartLoops.delete(key);
+/**
+ * Call after every command. A note outlasts its own expired fail count while the resource fails
+ * elsewhere, or else a resource with a `failure-timeout` would go round the nodes for ever.
+ */
+export function pruneRestartLoops({ cib, nodes, notes: { restartLoops } }: Replica): void {
+  for (const [key, { resource, node, bootId }] of restartLoops) {
+    const isFailing = nodes.keys().some((name) => {
+      const state = nodeState(cib, name);
+      return state !== null && hasFailCount(state, resource);
+    });
+    if (!isFailing || nodes.get(node)?.bootId !== bootId) restartLoops.delete(key);
   }
 }
 

@@ -103,17 +103,26 @@ export interface FailedStart extends Place {
   readonly kind: StartFailure;
   readonly beganAtMs: WallMs;
   readonly failedAtMs: WallMs;
-  /** True if the cluster has tried this node again by itself. */
+  /** The retries count from this time. */
+  readonly sinceMs: WallMs;
+  /** True if the attempt was a retry. */
   readonly isRetry: boolean;
+  /** When a retry last started the resource on this node. */
+  readonly restartedAtMs?: WallMs;
 }
 
 export interface FailedStarts {
   /** The role without which the primitive does not serve. */
   readonly role: "started" | "promoted";
-  /** The retries count from this time: that of the last failure that was not itself a retry. */
-  readonly sinceMs: WallMs;
+  /** The last refusal. It outlasts its node's boot, because it may concern the data. */
+  readonly refusal?: Pick<FailedStart, "node" | "failedAtMs">;
   /** Oldest first. Never empty. */
   readonly failures: readonly FailedStart[];
+}
+
+/** See failure-streaks.ts. */
+export interface RestartLoop extends Place {
+  readonly bootId: BootId | null;
 }
 
 /** See used-copies.ts. */
@@ -155,8 +164,8 @@ export interface LedgerNotes {
   readonly used: Map<NodeName, UsedInBoot>;
   /** By primitive. */
   readonly failedStarts: Map<ResourceId, FailedStarts>;
-  /** By resource and node. See failure-streaks.ts. */
-  readonly restartLoops: Map<string, Place>;
+  /** By resource and node. */
+  readonly restartLoops: Map<string, RestartLoop>;
 }
 
 type Entries<V> = readonly (readonly [string, V])[];
@@ -183,7 +192,7 @@ export interface StoredNotes {
   readonly fencedStops: readonly ResourceId[];
   readonly used: Entries<{ readonly bootId: BootId | null; readonly ids: readonly ResourceId[] }>;
   readonly failedStarts: Entries<FailedStarts>;
-  readonly restartLoops: Entries<Place>;
+  readonly restartLoops: Entries<RestartLoop>;
 }
 
 export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {

@@ -79,7 +79,7 @@ export class DcInterlock {
   }
 
   /** Call for every scheduler run. Returns its input. */
-  nextInput(view: SilentNodes & Pick<DcView, "found">, wallMs: WallMs): Cib {
+  nextInput(view: SilentNodes & Pick<DcView, "found" | "skippedRetries">, wallMs: WallMs): Cib {
     this.#probes.onInput();
     this.#dispute(endsOfInstanceMigrations(this.#replica));
     const rechecks = this.#maintenance.rechecks(this.#replica, wallMs);

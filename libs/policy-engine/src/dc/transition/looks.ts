@@ -8,7 +8,7 @@
  * - An answer serves for `SERVES_MS`, and a missed look is not repeated in its episode.
  * - An idle moment ends both. So does a change by a client, except for a recovery.
  */
-import type { MonotonicMs, NodeName, ResourceId } from "@quorate/core";
+import type { MonotonicMs, NodeName, ResourceId, Time, WallMs } from "@quorate/core";
 import {
   LOOK_REPLY_MS,
   type LookAnswer,
@@ -16,6 +16,7 @@ import {
   type OperationResult,
   changesState,
   isProbe,
+  isRetry,
   isSameDefinition,
 } from "@quorate/executor";
 import { type Replica, holderAt } from "@quorate/replica";
@@ -23,6 +24,7 @@ import type { Graph } from "@quorate/transition";
 import { type OperationAction, isOperation, operationOf } from "../../io/action-to-operation.ts";
 import type { DcEffect, LookCall, LookSet } from "../../io/effects.ts";
 import { ownDiskOf } from "../../resource-state/disk-terms.ts";
+import { showsCopy } from "../../resource-state/looks.ts";
 import { type Place, placeKey, placesOf } from "../../snapshot/facts.ts";
 import { REQUEST_TIMEOUT_MS } from "./executor-link.ts";
 import { type Episode, Episodes } from "./look-episodes.ts";
@@ -65,6 +67,8 @@ interface Wait {
 export class Looks {
   readonly #options: LooksOptions;
   readonly findings: LookFindings;
+  /** When a look last found a copy in the stack of each resource that was to be tried again. */
+  readonly skippedRetries: Map<ResourceId, WallMs> = new Map();
   readonly #questions = new Map<string, Question>();
   /** Until when the last answer about each place serves. */
   readonly #answers = new Map<string, { resource: ResourceId; untilMs: MonotonicMs }>();
@@ -145,14 +149,19 @@ export class Looks {
   /** Returns the reason for a new decision, or null. */
   onAnswers(
     { node, token, answers }: { node: NodeName; token: number; answers: readonly LookAnswer[] },
-    nowMs: MonotonicMs,
+    { nowMs, wallMs }: Time,
   ): string | null {
     const changing = placesOf(this.#options.inProgress().filter(({ task }) => changesState(task)));
     const sightings: Sighting[] = [];
+    let skipped: string | null = null;
     for (const { resource, transitionKey, rc } of answers) {
       const place = { resource, node };
       const question = this.#questions.get(placeKey(place));
       if (question?.operation.transitionKey !== transitionKey) continue;
+      if (!changing.has(place) && this.#skipsRetries({ ...question, rc }, wallMs)) {
+        skipped = `${resource} was found on ${node}, so no failed start is tried again`;
+        continue;
+      }
       this.#settle(place, nowMs);
       for (const { episode } of rc === null ? (this.#waitsFor.get(placeKey(place)) ?? []) : [])
         episode.missed.add(placeKey(place));
@@ -165,7 +174,7 @@ export class Looks {
       // A full executor answers at once
       this.#askAtMs = Math.min(this.#askAtMs, question.sentAtMs + LOOK_REPLY_MS);
     }
-    return this.findings.judge(sightings);
+    return this.findings.judge(sightings) ?? skipped;
   }
 
   /** Call for every applied result. The cluster's own operations answer as well as a look does. */
@@ -196,6 +205,22 @@ export class Looks {
     this.#waitsBefore.clear();
     this.#waitsFor.clear();
     this.findings.onIdle();
+  }
+
+  /**
+   * A copy that a retry finds is probably being repaired, and a probe would have it stopped or
+   * used. The answer is not kept, so any other operation that waits for it asks again.
+   */
+  #skipsRetries({ call, operation, rc }: Sighting, wallMs: WallMs): boolean {
+    const { replica } = this.#options;
+    const retries = (this.#waitsFor.get(placeKey(call)) ?? [])
+      .flatMap(({ set }) => set.before)
+      .filter((action) => action.task === "start" && isRetry(action));
+    if (retries.length === 0 || holderAt(replica, call) !== undefined) return false;
+    if (!showsCopy(replica, call.node, operation, rc)) return false;
+    this.#questions.delete(placeKey(call));
+    for (const { resource } of retries) this.skippedRetries.set(resource, wallMs);
+    return true;
   }
 
   #endPausedEpisodes(nowMs: MonotonicMs): void {

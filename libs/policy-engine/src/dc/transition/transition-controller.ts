@@ -259,7 +259,11 @@ export class TransitionController {
     this.#deletions.onInput();
     this.#series.onInput();
     this.#settlement.onInput();
-    const view = { ...silent, found: this.#looks.findings.places };
+    const view = {
+      ...silent,
+      found: this.#looks.findings.places,
+      skippedRetries: this.#looks.skippedRetries,
+    };
     return withPending(this.#interlock.nextInput(view, wallMs), this.#leftover, wallMs);
   }
 
@@ -459,7 +463,7 @@ export class TransitionController {
     time: Time,
   ): void {
     this.#diskSurveys.onAnswers(reply.node, reply.answers);
-    const why = this.#looks.onAnswers(reply, time.nowMs);
+    const why = this.#looks.onAnswers(reply, time);
     if (why !== null) this.#decideAgain(why, time);
   }
 

@@ -5,7 +5,7 @@
  */
 import { attribute, readOperationOption } from "@quorate/cib";
 import type { ResourceId, WallMs } from "@quorate/core";
-import { RETRY_META, isProbe } from "@quorate/executor";
+import { RETRY_META } from "@quorate/executor";
 import type { NextTry } from "@quorate/health";
 import { configuredId, resourceHistory } from "@quorate/replica";
 import {
@@ -24,6 +24,7 @@ import {
 } from "@quorate/scheduler";
 import { AWAITED_ATTRIBUTE, type Graph } from "@quorate/transition";
 import { isOperation } from "../../io/action-to-operation.ts";
+import { topOf } from "../../resource-state/related-resources.ts";
 import { type Place, type Retry, placesOf } from "../../snapshot/facts.ts";
 import type { Draft, Ruling, Snapshot, Trial, Trials } from "./rule.ts";
 
@@ -31,7 +32,6 @@ const REASON = "its failed start is tried again";
 
 /** A primitive that does not serve, and the nodes that are yet to be tried. */
 interface Outage {
-  readonly id: ResourceId;
   readonly top: Resource;
   readonly retries: readonly Required<Retry>[];
 }
@@ -55,23 +55,12 @@ export function trialsOfRetries(draft: Draft): Trials {
   return { wanted, guards: [], isGentle: true };
 }
 
-/** A probe is marked too, so that a copy that was started by hand ends the failure, and stays. */
 export function markRetries({ actions }: Graph, draft: Draft): Ruling {
   if (draft.facts.retries.length === 0) return {};
-  const tried = placesOf(draft.tried.filter(({ kind }) => kind === "overlook"));
-  const failed = placesOf(draft.facts.retries);
-  const open = new Set(
-    draft.facts.retries
-      .filter(({ times }) => times !== undefined && draft.nowMs <= times.untilMs)
-      .map(({ resource }) => resource),
-  );
+  const tried = placesOf(draft.tried.filter(isOverlooking));
   const marks = actions
     .filter(isOperation)
-    .filter((one) =>
-      isProbe(one)
-        ? failed.has(one) && open.has(one.resource)
-        : one.task === "start" && tried.has(one),
-    )
+    .filter((one) => one.task === "start" && tried.has(one))
     .map(({ id }) => ({ action: id, meta: { [RETRY_META]: "true" } }));
   const times = outagesOf(draft).flatMap(({ retries }) => retries.map((one) => one.times));
   const recheckAtMs = times.map(({ dueAtMs, untilMs }) =>
@@ -91,6 +80,12 @@ export function nextTries(draft: Draft): readonly NextTry[] {
   });
 }
 
+/** Returns the top-level resources whose retry is planned or in progress. */
+export function triedResources(draft: Draft): readonly ResourceId[] {
+  const tried = [...draft.tried.filter(isOverlooking), ...overlookBegunRetries(draft)];
+  return tried.map(({ resource }) => topOf(draft.resources, resource));
+}
+
 function outagesOf({ facts, decision, nowMs }: Draft): readonly Outage[] {
   const open = facts.retries.flatMap(({ times, ...place }) =>
     times !== undefined && Math.max(nowMs, times.dueAtMs) <= times.untilMs
@@ -105,14 +100,14 @@ function outagesOf({ facts, decision, nowMs }: Draft): readonly Outage[] {
     if (leaves.length === 0 || !leaves.every((leaf) => mayRetry(cluster, leaf))) return [];
     if (leaves.some(serves)) return [];
     const top = wholeOf(leaves[0]!);
-    return { id, top, retries: all.filter((one) => mayHost(cluster, leaves, one)) };
+    return { top, retries: all.filter((one) => mayHost(cluster, leaves, one)) };
   });
 }
 
 /** An administrator who has said how failures are handled gets only that. */
 function mayRetry(cluster: Cluster, leaf: Resource): boolean {
   if (!mayChange(leaf) || leaf.orphan || leaf.targetRole === "Stopped") return false;
-  if (leaf.meta.has("migration-threshold") || leaf.meta.has("failure-timeout")) return false;
+  if (leaf.meta.has("migration-threshold") || leaf.failureTimeoutMs > 0) return false;
   const operations = [
     ...["start", "promote"].map((name) => ({ name, intervalMs: 0 })),
     ...leaf.operations.filter(({ enabled }) => enabled),
@@ -148,6 +143,10 @@ function trialOf(top: Resource, places: readonly Place[]): Trial {
     isMet: ({ graph }: Decision) =>
       graph.actions.filter(isOperation).some((one) => one.task === "start" && tried.has(one)),
   };
+}
+
+function isOverlooking({ kind }: Amendment): boolean {
+  return kind === "overlook";
 }
 
 function overlooking({ resource, node }: Place): Amendment {
