@@ -170,3 +170,4 @@ export { DEVICE_NOT_TESTED } from "./untested-device.ts";
 export { SLICE_ITEMS, type Steps, mapInSteps, runAtOnce } from "./steps.ts";
 export { PLAIN_TEXT, numberedLines } from "./text-format.ts";
 export type { TextFormat, TextPart } from "./text-format.ts";
+export { SERVICE_NAME } from "./service-name.ts";

@@ -1,5 +1,5 @@
 /** The grammar of an agent's name, `[CLASS:[PROVIDER:]]TYPE`, for every front end. */
-import { type Result, err, ok } from "@quorate/core";
+import { type Result, SERVICE_NAME, err, ok } from "@quorate/core";
 import { refuse } from "./refusal.ts";
 
 /** The attributes of a primitive that name its agent. Only class `ocf` has a provider. */
@@ -13,14 +13,14 @@ export interface AgentNameError {
 
 /** A file, or a path such as `external/ipmi`. */
 const FILE = /^[\w./+-][\w./@+-]*$/;
-/** A unit's name may have colons, and escapes such as `\x2d`. Source: systemd.unit(5). */
-const UNIT = /^[\w./\\+-][\w./@:\\+-]*$/;
+/** A file in /etc/init.d. */
+const SCRIPT = /^\w[\w.@+-]*$/;
 const TYPES: ReadonlyMap<string, RegExp> = new Map([
   ["ocf", FILE],
   ["stonith", FILE],
-  ["systemd", UNIT],
-  ["service", UNIT],
-  ["lsb", FILE],
+  ["systemd", SERVICE_NAME],
+  ["service", SERVICE_NAME],
+  ["lsb", SCRIPT],
   ["heartbeat", FILE],
   ["upstart", FILE],
   ["nagios", FILE],

@@ -4,6 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { SERVICE_NAME } from "@quorate/core";
 import type { RunOutcome } from "@quorate/executor";
 import { AGENT_PATH, OCF_EXIT, ocfCodeOfLsb } from "@quorate/ocf";
 import { type AgentRunner, notInstalled, processRun, settled } from "./agent-run.ts";
@@ -20,7 +21,6 @@ import type { UnitOverrides } from "./unit-overrides.ts";
  */
 export const BOOTED_MARK = "/run/systemd/system";
 
-const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@:\\+-]*$/;
 const LSB_ACTIONS: Readonly<Record<string, string>> = {
   start: "start",
   stop: "stop",
@@ -53,7 +53,7 @@ export function createInitRunners({
     const { operation } = request;
     const { type } = operation.agent;
     const command = join(scripts, type);
-    if (!NAME.test(type) || !existsSync(command))
+    if (!SERVICE_NAME.test(type) || !existsSync(command))
       return notInstalled(`init script ${type}`, request);
     const action = LSB_ACTIONS[operation.task];
     if (action === undefined) return settled(UNIMPLEMENTED);
@@ -80,7 +80,7 @@ export function createInitRunners({
     bootedMark,
   });
   const lsb: AgentRunner = (request) =>
-    (NAME.test(request.operation.agent.type) ? confirmed : script)(request);
+    (SERVICE_NAME.test(request.operation.agent.type) ? confirmed : script)(request);
   return {
     lsb,
     systemd,

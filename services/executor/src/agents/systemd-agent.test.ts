@@ -263,6 +263,16 @@ describe.concurrent("start and stop succeed only if the unit state confirms it",
   });
 });
 
+test.each([
+  { type: String.raw`\x2esnapshots.mount`, rc: 0 },
+  { type: "-.mount", rc: 5 },
+])("the monitor of the active unit $type returns $rc", async ({ type, rc }) => {
+  const dir = newDirectory();
+  writeFileSync(join(dir, "systemctl"), "#!/bin/sh\necho active", { mode: 0o755 });
+  const agent = { class: "systemd", provider: null, type };
+  expect(await run(dir, "monitor", { agent })).toMatchObject({ rc });
+});
+
 test("without systemctl, reports not installed unless systemd is running, and always fails a stop", async () => {
   const dir = newDirectory();
   for (const task of ["monitor", "start"]) expect(await run(dir, task)).toMatchObject(done(5));

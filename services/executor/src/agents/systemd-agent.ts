@@ -7,7 +7,7 @@
  * Source: systemctl(1); org.freedesktop.systemd1(5).
  */
 import { existsSync } from "node:fs";
-import { QuorateError, reasonOf } from "@quorate/core";
+import { QuorateError, SERVICE_NAME, reasonOf } from "@quorate/core";
 import type { RunOutcome } from "@quorate/executor";
 import {
   AGENT_PATH,
@@ -48,7 +48,6 @@ import { UnitObserver } from "./unit-observer.ts";
 import type { UnitOverrides } from "./unit-overrides.ts";
 import { readUnitProcesses } from "./unit-processes.ts";
 
-const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@:\\+-]*$/;
 /** The pause between two observations is a share of the time waited so far, within these limits. */
 const POLL = { minMs: 10, maxMs: 250, share: 0.2 };
 const REASON_LENGTH_MAX = 200;
@@ -80,7 +79,7 @@ export function createSystemdRunner(options: SystemdOptions): AgentRunner {
   return (request) => {
     const { agent, task } = request.operation;
     const unit = unitOf(agent.type);
-    if (!NAME.test(agent.type)) return notInstalled(`unit ${agent.type}`, request);
+    if (!SERVICE_NAME.test(agent.type)) return notInstalled(`unit ${agent.type}`, request);
     if (isTemplate(unit)) {
       const exitReason = `${unit} is a template: name an instance, as in systemd:NAME@INSTANCE`;
       return settled(task === "stop" ? done(OCF_EXIT.ok) : done(OCF_EXIT.notInstalled, exitReason));

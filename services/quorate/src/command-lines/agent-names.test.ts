@@ -39,6 +39,7 @@ describe.each<[string, (agent: string) => string]>([
 ])("%s", (_, line) => {
   test.each([
     ["systemd", String.raw`srv-mail\x2dstore.mount`],
+    ["systemd", String.raw`\x2esnapshots.mount`],
     ["systemd", "ifup@eth0:1"],
     ["service", String.raw`tunnel@a\x2db:1:2`],
     ["lsb", "c++-server"],
@@ -53,14 +54,21 @@ describe.each<[string, (agent: string) => string]>([
     expect(stored()).toEqual(want);
   });
 
-  test.each(["systemd:", "systemd:a*", "lsb:a:b", "ocf:test:", "ocf:test:Service:x", "sytemd:a"])(
-    "refuses %s",
-    async (agent) => {
-      const { code, text } = await cluster.run(line(agent));
-      expect([code === 0, text]).toEqual([false, expect.stringContaining("expected ")]);
-      expect(stored()).toEqual([]);
-    },
-  );
+  // No executor would run these
+  const UNUSABLE = ["systemd:-.mount", "systemd:a/b", "service:../a", "lsb:/etc/init.d/a"];
+  test.each([
+    "systemd:",
+    "systemd:a*",
+    "lsb:a:b",
+    "ocf:test:",
+    "ocf:test:Service:x",
+    "sytemd:a",
+    ...UNUSABLE,
+  ])("refuses %s", async (agent) => {
+    const { code, text } = await cluster.run(line(agent));
+    expect([code === 0, text]).toEqual([false, expect.stringContaining("expected ")]);
+    expect(stored()).toEqual([]);
+  });
 });
 
 test("an instance of an installed template keeps its colons", async () => {
