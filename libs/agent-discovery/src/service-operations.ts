@@ -69,7 +69,7 @@ function operationsWith(stopMs: number | null): readonly ServiceAction[] {
   };
   return [
     { name: "start", ...plain },
-    { name: "stop", ...plain, ...(stopMs === null ? { isMinimum: true } : { timeoutMs: stopMs }) },
+    { name: "stop", ...plain, timeoutMs: stopMs ?? SERVICE_TIMEOUT_MS, isMinimum: true },
     { name: "monitor", ...plain, intervalMs: MONITOR_INTERVAL_MS },
   ];
 }

@@ -18,7 +18,7 @@ export interface ServiceUnit {
   readonly script: string | null;
 }
 
-type ServiceUnits = ReadonlyMap<string, ServiceUnit>;
+export type ServiceUnits = ReadonlyMap<string, ServiceUnit>;
 
 /** The answers for the current command, by agent name. */
 const cache = new WeakMap<AgentEnvironment, Map<string, ServiceUnit>>();

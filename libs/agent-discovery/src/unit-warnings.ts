@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { type XmlElement, agentName, attribute, definitionsOf, resourcesOf } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { inspectUnits } from "@quorate/machine/agents";
-import { SERVICE_TIMEOUT_MS, launcherWarning } from "@quorate/ocf";
+import { SERVICE_TIMEOUT_MS, launcherWarning, slowStopWarning } from "@quorate/ocf";
 import { runProcess } from "@quorate/runtime/agents";
 import { remoteAgentsOf } from "./remote-agents.ts";
 import type { AgentEnvironment } from "./remote-agents.ts";
@@ -52,25 +52,27 @@ export async function newUnitWarnings(
   const issues: Issue[] = [];
   for (const resource of added) {
     const service = services.get(agentName(resource));
-    const text = service === undefined ? null : await creationWarning(service, agentName(resource));
-    if (text === null) continue;
-    const message = `${attribute(resource, "id")}: ${text}`;
-    issues.push({ severity: "warning", path: "", place: resource.place, message });
+    if (service === undefined) continue;
+    for (const text of await creationWarnings(service, agentName(resource))) {
+      const message = `${attribute(resource, "id")}: ${text}`;
+      issues.push({ severity: "warning", path: "", place: resource.place, message });
+    }
   }
   return issues;
 }
 
-async function creationWarning(
-  { unit, script }: ServiceUnit,
+async function creationWarnings(
+  { unit, related, script }: ServiceUnit,
   agent: string,
-): Promise<string | null> {
+): Promise<readonly string[]> {
   if (unit === null || (unit.loadState !== "loaded" && script === null)) {
-    return (
+    return [
       `cannot read the unit of ${agent} on this machine. If its stop may take more than ` +
-      `${SERVICE_TIMEOUT_MS / 1_000} s, it needs \`op stop timeout=TIME\`, or the node is fenced`
-    );
+        `${SERVICE_TIMEOUT_MS / 1_000} s, it needs \`op stop timeout=TIME\`, or the node is fenced`,
+    ];
   }
   const text = script === null ? null : await readFile(script, "latin1").catch(() => "");
-  const warning = launcherWarning(unit, text);
-  return warning === null ? null : `${warning}. See docs/reference/systemd-units.md`;
+  return [launcherWarning(unit, text), slowStopWarning([unit, ...related])]
+    .filter((warning) => warning !== null)
+    .map((warning) => `${warning}. See docs/reference/systemd-units.md`);
 }

@@ -114,7 +114,7 @@ function operationsOf(resource: XmlElement): readonly XmlElement[] {
   return children(resource, "operations").flatMap((list) => children(list, "op"));
 }
 
-/** A node that cannot read a unit must not shorten the timeout that another node has derived. */
+/** Units may differ between nodes, so none shortens the timeout that another has derived. */
 function atLeastAsStored(advised: AdvisedOperation, known: XmlElement | null): AdvisedOperation {
   if (advised.isMinimum !== true || known === null) return advised;
   const stored = operationsOf(known)

@@ -16,6 +16,8 @@ import {
 const RUNS = `ExecStart=${DAEMON}`;
 const ALWAYS = service("Restart=always", "RestartForceExitStatus=SIGKILL");
 const AT_BOOT = "[Install]\nWantedBy=multi-user.target\n";
+/** Debian's PostgreSQL gets a warning for its TimeoutStopSec of an hour, and must get no other. */
+const OTHER_WARNING = /warning(?!: trial: TimeoutStopSec lets)/;
 const GENERATOR = `#!/bin/sh
 mkdir -p "$1/multi-user.target.wants"
 ln -s /etc/systemd/system/made.service "$1/multi-user.target.wants/"
@@ -71,7 +73,7 @@ describe.runIf(HAS_MACHINES)("the definition of a unit", { timeout: LIMIT_MS }, 
   ])("`%s` gives the stop %s", async (command, timeout) => {
     await cluster.install({
       "patients.target": "[Unit]\nWants=patient.service\n",
-      "patient.service": `[Unit]\nPartOf=patients.target\n${service(RUNS, "TimeoutStopSec=300")}`,
+      "patient.service": `[Unit]\nPartOf=patients.target\n${service(RUNS, "TimeoutStopSec=150")}`,
       "endless.service": service(RUNS, "TimeoutStopSec=infinity"),
       "/etc/init.d/plain": '#!/bin/sh\n[ "$1" != status ] || exit 3\n',
     });
@@ -79,9 +81,14 @@ describe.runIf(HAS_MACHINES)("the definition of a unit", { timeout: LIMIT_MS }, 
     expect(await stopTimeout()).toBe(timeout);
   });
 
+  test("a stop that may outlast the limit gets a warning", async () => {
+    await cluster.install({ "endless.service": service(RUNS, "TimeoutStopSec=infinity") });
+    expect(await warningsFor("systemd:endless")).toContain("warning: trial: TimeoutStopSec lets");
+  });
+
   test("a node without the unit says so at the creation, and shortens no timeout", async () => {
     const statement = "primitive app systemd:partial meta target-role=Stopped";
-    await cluster.install({ "partial.service": service(RUNS, "TimeoutStopSec=300") });
+    await cluster.install({ "partial.service": service(RUNS, "TimeoutStopSec=150") });
     await cluster.here.must("rm /etc/systemd/system/partial.service; systemctl daemon-reload");
     const trial = "quorate resource create trial systemd:partial --dry-run --force 2>&1";
     expect(await cluster.here.must(trial)).toContain("cannot read the unit of systemd:partial");
@@ -161,7 +168,7 @@ describe.runIf(HAS_MACHINES)("the definition of a unit", { timeout: LIMIT_MS }, 
     expect(cluster.failures()).toEqual([]);
     expect(await warningsFor("systemd:postgresql")).toMatch(warning);
     expect(await preflight()).toMatch(warning);
-    expect(await warningsFor(`systemd:${real}`)).not.toContain("warning");
+    expect(await warningsFor(`systemd:${real}`)).not.toMatch(OTHER_WARNING);
   });
 
   test("a probe of the wrapper finds a database that runs without it", async () => {
@@ -228,7 +235,8 @@ describe.runIf(HAS_MACHINES)("the definition of a unit", { timeout: LIMIT_MS }, 
     expect(await preflight()).toContain(advice);
     await cluster.reset();
     await cluster.everywhere(advice ?? "");
-    expect(await warningsFor(`systemd:${unit}`)).not.toContain("warning");
+    const unexpected = one.unit === null ? OTHER_WARNING : /warning/;
+    expect(await warningsFor(`systemd:${unit}`)).not.toMatch(unexpected);
     const atBoot = await cluster.here.must("systemctl list-dependencies --plain default.target");
     expect(atBoot).not.toMatch(/\b(?:real|linked|made|timed|postgresql)\b/);
     await cluster.create(`systemd:${unit}`);

@@ -26,7 +26,9 @@ import { readState } from "@quorate/scheduler";
 import { askAgents } from "../agent-metadata.ts";
 import { pvfs2Warnings } from "../pvfs2-warnings.ts";
 import { programWarnings } from "../required-programs.ts";
+import { askServiceUnits } from "../service-units.ts";
 import { setupWarnings } from "../setup-warnings.ts";
+import { slowGroupWarnings } from "../slow-groups.ts";
 import { newUnitWarnings, unitWarnings } from "../unit-warnings.ts";
 import { type ValidationOptions, hasExclusiveNodes, refusals } from "../validate-parameters.ts";
 import { type CheckEnvironment, checkCib } from "./check-cib.ts";
@@ -167,6 +169,7 @@ export async function introducedIssues(
     ...(await programWarnings(environment, after, ofMachine, { mayWrite })).map(asUncertain),
     ...(await unitWarnings(environment, after, ofMachine)),
     ...(await newUnitWarnings(environment, before, ofMachine)),
+    ...(isLive ? await slowGroupWarnings(change, (all) => askServiceUnits(environment, all)) : []),
     ...(await setupWarnings(environment, after, ofMachine)),
     ...(await pvfs2Warnings(environment, { before, after, isLive })),
   ];

@@ -18,7 +18,7 @@ export interface AdvisedOperation {
    * runs only if it is configured.
    */
   readonly depth: number;
-  /** Set if the real need is unknown on this machine, so that a longer stored timeout stays. */
+  /** Set if another machine may know of a greater need, so that a longer stored timeout stays. */
   readonly isMinimum?: true;
 }
 

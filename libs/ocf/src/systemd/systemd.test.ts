@@ -14,7 +14,7 @@ import {
   startStep,
   stopStep,
 } from "./unit-steps.ts";
-import { stopTimeoutMs } from "./unit-stop-time.ts";
+import { slowStopWarning, stopTimeoutMs } from "./unit-stop-time.ts";
 import { defaultControlGroups, survivorsOf } from "./unit-survivors.ts";
 
 const TRUE = "Type=oneshot;ExecStart={ path=/bin/true }";
@@ -264,16 +264,46 @@ test.each([
   { properties: "TimeoutStopUSec=1h", wantS: 540 },
   { properties: "TimeoutStopUSec=infinity", wantS: 540 },
   { properties: "", wantS: 100 },
+  { properties: "Type=simple;KillMode=control-group;TimeoutStopUSec=1min 30s", wantS: 190 },
+  { properties: "Type=simple;KillMode=mixed;TimeoutStopUSec=1min 30s", wantS: 100 },
+  { properties: "Type=oneshot;KillMode=control-group;TimeoutStopUSec=1min 30s", wantS: 100 },
+  { properties: "KillMode=control-group;TimeoutUSec=1min 30s", wantS: 100 },
 ])("the stop of a unit with $properties gets $wantS s", ({ properties, wantS }) => {
   expect(stopTimeoutMs([unit("a.service", "inactive", properties)])).toBe(wantS * 1_000);
+});
+
+test("a unit may wait for its members, which may stop in parallel", () => {
+  const units = ["a", "b", "c"].map((id) =>
+    unit(`${id}.service`, "active", "TimeoutStopUSec=2min"),
+  );
+  expect(stopTimeoutMs(units)).toBe(250_000);
+});
+
+test.each([
+  { properties: "TimeoutStopUSec=infinity", warns: true },
+  { properties: "TimeoutStopUSec=8min 51s", warns: true },
+  { properties: "TimeoutStopUSec=8min 50s", warns: false },
+  { properties: "TimeoutStopUSec=5min;ExecStop={ path=/a }", warns: true },
+  {
+    properties: "TimeoutStopUSec=5min;ExecStop={ path=/a };SourcePath=/etc/init.d/a",
+    warns: false,
+  },
+  { properties: "TimeoutStopUSec=1h;SourcePath=/etc/init.d/a", warns: true },
+])("a stop beyond the limit: $warns for $properties", ({ properties, warns }) => {
+  const warning = slowStopWarning([unit("a.service", "inactive", properties)]);
+  expect(warning).toEqual(warns ? expect.stringContaining("op stop timeout=TIME") : null);
 });
 
 describe("launchers", () => {
   const GENERATED = "Type=forking;RemainAfterExit=yes;SourcePath=/etc/init.d/a";
   const DEBIAN = ". /lib/lsb/init-functions";
+  const HEADER_WITH_PID_FILE = "### BEGIN INIT INFO\n# pidfile: /run/a.pid\n### END INIT INFO";
 
   test.each([
     ["Type=oneshot;RemainAfterExit=yes;ExecStart={ path=/bin/docker }", null, "Type=exec"],
+    ["Type=oneshot;RemainAfterExit=yes;PIDFile=/run/a.pid", null, "Remove that setting"],
+    [`${GENERATED};PIDFile=/run/a.pid`, null, "Remove that setting"],
+    ["LoadState=not-found", `${HEADER_WITH_PID_FILE}\n${DEBIAN}`, "# pidfile:"],
     [GENERATED, null, "# pidfile:"],
     [GENERATED, DEBIAN, "# pidfile:"],
     ["LoadState=not-found", DEBIAN, "# pidfile:"],

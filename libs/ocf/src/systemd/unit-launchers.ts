@@ -7,17 +7,18 @@ import { type UnitStatus, isFromInitScript, isWrapper } from "./unit-status.ts";
 /** These, which include the distributions' libraries, pass `status` on to systemd. */
 const ASKS_SYSTEMD = /init-functions|init-d-script|init\.d\/functions|rc\.status|\bsystemctl\b/;
 const SKIPS_SYSTEMD = /SYSTEMCTL_SKIP_REDIRECT=|SYSTEMD_NO_WRAP=/;
-/** Source: systemd-sysv-generator, which takes `PIDFile=` from this comment. */
-const NAMES_PID_FILE = /^#\s*pidfile:\s*\//im;
+/** Source: systemd-sysv-generator, which takes `PIDFile=` from this comment outside the header. */
+const NAMES_PID_FILE = /^[ \t]*#[ \t]*pidfile:[ \t]*\//im;
+const HEADER = /### BEGIN INIT INFO.*?### END INIT INFO/s;
 
 /** `script` is the text of the init script that the cluster runs instead of the unit, or null. */
 export function launcherWarning(unit: UnitStatus, script: string | null): string | null {
   if (script !== null && (!ASKS_SYSTEMD.test(script) || SKIPS_SYSTEMD.test(script))) return null;
   // The unit of a new script is generated at its first start
   if (script !== null && unit.loadState === "not-found")
-    return NAMES_PID_FILE.test(script) ? null : scriptWarning(unit);
-  if (!unit.remainsAfterExit || unit.pidFile !== "" || isWrapper(unit)) return null;
-  if (isFromInitScript(unit)) return scriptWarning(unit);
+    return NAMES_PID_FILE.test(script.replace(HEADER, "")) ? null : scriptWarning(unit);
+  if (!unit.remainsAfterExit || isWrapper(unit)) return null;
+  if (isFromInitScript(unit) && unit.pidFile === "") return scriptWarning(unit);
   return (
     `${unit.id} has RemainAfterExit=yes: if it launches a daemon, it stays "Started" when that ` +
     "dies. Remove that setting, and run the daemon in the foreground (Type=exec, as for " +

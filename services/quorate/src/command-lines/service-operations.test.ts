@@ -3,9 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { askAgents, definitionOf } from "@quorate/agent-discovery";
-import { descendants, findById } from "@quorate/cib";
+import { type Advice, descendants, findById } from "@quorate/cib";
 import { type SimulatedCluster, startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
 import { STOP_TIMEOUT_MS_MAX, parseMetaData } from "@quorate/ocf";
+import { withAdvisedOperations } from "@quorate/operations";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 
 const ACCESS = 'xml <acl_target id="administrator1"><role id="administrator"/></acl_target>';
@@ -57,16 +58,30 @@ test("a machine without the unit does not shorten its stop", async () => {
   expect(timeouts()).toEqual({ start: "100s", stop: "310s" });
 });
 
-test("a command on another machine gets the time of a stop from the node", async () => {
-  const actions = '<actions><action name="stop" timeout="310s"/></actions>';
+/** Returns the advice for `systemd:shop` from a node whose unit needs `timeout` for a stop. */
+async function adviceOfNode(timeout: string): Promise<Advice> {
+  const actions = `<actions><action name="stop" timeout="${timeout}"/></actions>`;
   const metaData = parseMetaData(`<resource-agent name="shop">${actions}</resource-agent>`);
   const node = {
     listAgents: async () => ({ node: "ash", agents: [] }),
     describeAgent: async () => (metaData.ok ? metaData.value : null),
   };
-  const unit = definitionOf("systemd:shop");
-  const { advice } = await askAgents({ env: {}, remoteClient: async () => node }, [unit]);
-  expect(advice(unit)?.map(({ timeoutMs }) => timeoutMs)).toEqual([100_000, 310_000, 100_000]);
+  const environment = { env: {}, remoteClient: async () => node };
+  return (await askAgents(environment, [definitionOf("systemd:shop")])).advice;
+}
+
+test("a command on another machine gets the time of a stop from the node", async () => {
+  const advised = (await adviceOfNode("310s"))(definitionOf("systemd:shop"));
+  expect(advised?.map(({ timeoutMs }) => timeoutMs)).toEqual([100_000, 310_000, 100_000]);
+});
+
+test("nodes whose units differ agree on the longer stop", async () => {
+  cluster.load("primitive app systemd:shop");
+  const written = cluster.cib().root;
+  const options = { redefined: new Set(["app"]), isExact: true };
+  const longer = withAdvisedOperations(written, written, await adviceOfNode("310s"), options);
+  const again = withAdvisedOperations(longer, written, await adviceOfNode("100s"), options);
+  expect(findById(again, "app")).toEqual(findById(longer, "app"));
 });
 
 test("the longest default stop leaves a minute of the time of quorate-leave", () => {
