@@ -6,7 +6,7 @@
  * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
  * [--slow-bmcs] [--wrong-outlets] [--crowded]
  * [--rolling] [--planned drill|cluster-stop] [--watches]
- * [--workload sites|pairs|disks|guests|careless|networks|groups] [--episode NAME]
+ * [--workload sites|pairs|disks|guests|careless|retries|networks|groups] [--episode NAME]
  * [--lying-scheduler] [--site FILE] [--shrink] [--verbose]`
  * runs one simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
@@ -179,7 +179,16 @@ function chooseSite(): Exclude<ScenarioOptions["site"], undefined> {
   const needed = mutation === null ? true : (faultOf(mutation).sites ?? "groups");
   if (values["lying-scheduler"] || needed === "lying") return "lying";
   if (episode !== null) return "careless";
-  const kinds = ["sites", "pairs", "disks", "guests", "careless", "networks", "groups"] as const;
+  const kinds = [
+    "sites",
+    "pairs",
+    "disks",
+    "guests",
+    "careless",
+    "retries",
+    "networks",
+    "groups",
+  ] as const;
   const workload = oneOf("--workload", values.workload, kinds) ?? needed;
   if (workload === "groups") return null;
   if (workload !== "sites" && workload !== true) return workload;
@@ -198,12 +207,15 @@ async function replay(): Promise<number> {
   let done = 0;
   const standings = { served: 0, alarmed: 0, down: 0 };
   const outages = { followed: 0, alarmed: 0, noticed: 0, held: 0 };
+  const retries = { retries: 0, recoveries: 0 };
   let slowest: ScenarioResult | null = null;
   const take = (result: ScenarioResult): void => {
     done += 1;
     if (result.standing !== null) standings[result.standing] += 1;
     for (const name of ["followed", "alarmed", "noticed", "held"] as const)
       outages[name] += result.outages?.[name] ?? 0;
+    for (const name of ["retries", "recoveries"] as const)
+      retries[name] += result.retries?.[name] ?? 0;
     if (result.violation !== null) failed.push(result.seed);
     if (result.restMs > (slowest?.restMs ?? 0)) slowest = result;
     if (result.violation === null ? seeds === 1 : failed.length <= SHOWN_MAX) printResult(result);
@@ -222,6 +234,8 @@ async function replay(): Promise<number> {
     const lasting = `${outages.alarmed} with their alarm, ${outages.noticed} beside a faulty machine, ${outages.held} held by a rule`;
     process.stdout.write(`outages: ${outages.followed} followed, ${lasting}\n`);
   }
+  if (retries.retries > 0)
+    process.stdout.write(`retries: ${retries.retries}, of which ${retries.recoveries} succeeded\n`);
   return mutation === null ? close(failed, slowest) : closeMutation(mutation, failed);
 }
 

@@ -18,7 +18,7 @@ export { GatewayProbes, probeRequest } from "./dc/fencing/gateway-probes.ts";
 export { PowerChecks } from "./dc/fencing/query-suspect-power-state.ts";
 export { LastHeartbeats } from "./dc/fencing/watchdog-countdown.ts";
 export { exclusiveNodes } from "./resource-state/exclusive-nodes.ts";
-export { GRAPH_RULES } from "./planning/rules/all-rules.ts";
+export { FACT_RULES, GRAPH_RULES } from "./planning/rules/all-rules.ts";
 export { lastDeviceCheck } from "./device-checks/check-schedule.ts";
 export { fenceTestChanges } from "./device-checks/fence-test-results.ts";
 export { metadataRequest, readingOf } from "./device-checks/metadata-request.ts";

@@ -34,8 +34,10 @@ import { drawLyingSite, withCrowd } from "./sites/draw-lying-site.ts";
 import { drawGuestSite, isGuestSeed } from "./sites/draw-guest-site.ts";
 import { drawDiskSite, isDiskSeed } from "./sites/draw-disk-site.ts";
 import { drawPairedSite, isPairedSeed } from "./sites/draw-paired-site.ts";
+import { drawRetrySite, isRetrySeed } from "./sites/draw-retry-site.ts";
 import { drawCalmSite, drawSite } from "./sites/draw-site.ts";
 import type { OutageCounts } from "./sites/judge/outage-judge.ts";
+import type { RetryCounts } from "./sites/judge/retries/retry-judge.ts";
 import { withSite } from "./sites/site-cib.ts";
 import { SiteWorkload } from "./sites/site-workload.ts";
 import { LOG_SCALE, type Site } from "./sites/site.ts";
@@ -66,6 +68,8 @@ export interface ScenarioResult {
   readonly standing: Standing | null;
   /** Null if the run has no site. */
   readonly outages: OutageCounts | null;
+  /** Null unless the site is about retries. */
+  readonly retries: RetryCounts | null;
   readonly virtualMs: number;
   readonly entries: number;
   /** The trace of the run, newest last. */
@@ -79,9 +83,9 @@ export interface ScenarioOptions {
   readonly mutation?: Mutation | null;
   /**
    * The site to run. `random` draws one, and leaves out the random faults in two runs of three;
-   * `with-faults` never does. `pairs` draws servers in pairs, `disks` servers with disks and
-   * `networks` a site of networks/, as `random` sometimes does. Runs that expect a fixed outcome
-   * have no site. `lying` draws one whose scheduler lies. Default: none.
+   * `with-faults` never does. `pairs` draws servers in pairs, `disks` servers with disks,
+   * `retries` causes that pass and `networks` a site of networks/, as `random` sometimes does. Runs
+   * that expect a fixed outcome have no site. `lying` draws one whose scheduler lies. Default: none.
    */
   readonly site?:
     | Site
@@ -91,6 +95,7 @@ export interface ScenarioOptions {
     | "disks"
     | "guests"
     | "careless"
+    | "retries"
     | "networks"
     | "lying"
     | null;
@@ -243,6 +248,8 @@ function playSite(options: ScenarioOptions, site: Site): ScenarioResult {
 function chooseSite(options: ScenarioOptions): Site | null {
   const { seed, site = null, twoNodes, nodes, crowded } = options;
   const size = twoNodes === true ? 2 : nodes;
+  if (site === "retries" || (site === "random" && size === undefined && isRetrySeed(seed)))
+    return drawRetrySite(seed, size);
   if (site === "pairs" || (site === "random" && size === undefined && isPairedSeed(seed)))
     return drawPairedSite(seed, nodes);
   if (site === "disks" || (site === "random" && size === undefined && isDiskSeed(seed)))
@@ -263,8 +270,12 @@ function outcomeOf(
 ): Omit<ScenarioResult, "seed" | "profile" | "site" | "standing"> {
   const { violation, afterMs: restMs } = catchViolation(run);
   const { queue, checker, notes, workload } = world;
-  const outages = workload instanceof SiteWorkload ? workload.outages.counts : null;
-  return { violation, restMs, outages, virtualMs: queue.nowMs, entries: checker.entries, notes };
+  const judged = workload instanceof SiteWorkload ? workload : null;
+  const counts = {
+    outages: judged?.outages.counts ?? null,
+    retries: judged?.retries?.counts ?? null,
+  };
+  return { violation, restMs, ...counts, virtualMs: queue.nowMs, entries: checker.entries, notes };
 }
 
 function catchViolation(run: () => Convergence): Convergence {

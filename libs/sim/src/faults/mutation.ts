@@ -9,6 +9,7 @@ import { SBD_FAULTS, type SbdMutation } from "./sbd-mutations.ts";
 import { LOOK_FAULTS, type LookMutation } from "./look-mutations.ts";
 import { MANUAL_WORK_FAULTS, type ManualWorkMutation } from "./manual-work-mutations.ts";
 import { NETWORK_FAULTS, type NetworkMutation } from "./network-mutations.ts";
+import { RETRY_FAULTS, type RetryMutation } from "./retry-mutations.ts";
 import { SITE_FAULTS, type SiteMutation } from "./site-mutations.ts";
 import { TWO_NODE_FAULTS, type TwoNodeMutation } from "./two-node-mutations.ts";
 
@@ -22,7 +23,7 @@ interface Fault {
   /** True if the bug needs SBD in a profile other than `sbd`. */
   readonly sbd?: true;
   /** Set if the bug shows only with sites as the workload, or only with one kind of site. */
-  readonly sites?: true | "pairs" | "disks" | "networks" | "lying";
+  readonly sites?: true | "pairs" | "disks" | "retries" | "networks" | "lying";
   /** Injects the bug, unless method-mutations.ts or the simulated world does. */
   readonly patch?: () => Undo;
 }
@@ -34,6 +35,7 @@ export type Mutation =
   | ManualWorkMutation
   | LookMutation
   | NetworkMutation
+  | RetryMutation
   | "vote-not-synced"
   | "stale-term-obeyed"
   | "fence-timeout-is-success"
@@ -357,6 +359,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   ...MANUAL_WORK_FAULTS,
   ...LOOK_FAULTS,
   ...NETWORK_FAULTS,
+  ...RETRY_FAULTS,
 };
 
 export const MUTATIONS: readonly Mutation[] = Object.keys(FAULTS) as Mutation[];

@@ -316,6 +316,18 @@ const FOUND = [
   { mutation: "not-announced-again", seed: 36, want: /^networks: the client still sends/ },
   { mutation: "former-holder-announces", seed: 1, want: /^networks: .* does not hold/ },
   { mutation: "carrier-ignored-in-race", seed: 138, want: /^networks: n\d has no carrier, and/ },
+  { mutation: "never-retried", seed: 12, want: /^retries: .* could have been on n\d for/ },
+  { mutation: "every-failure-retried", seed: 39, want: /^retries: .* in spite of its timeout/ },
+  { mutation: "every-failure-retried", seed: 74, want: /^retries: .* in spite of its refusal/ },
+  { mutation: "retries-never-end", seed: 166, want: /^retries: .* the last try is over/ },
+  { mutation: "retry-moves-others", seed: 92, want: /^retries: stop of the working fs/ },
+  { mutation: "retry-unmarked", seed: 92, want: /^retries: .* too often/ },
+  { mutation: "retry-without-look", seed: 92, want: /^retries: .* without a look there/ },
+  { mutation: "failed-retry-fences", seed: 226, want: /^retries: n\d is fenced for the stop/ },
+  { mutation: "dying-daemon-stays", seed: 57, want: /^retries: .* after 3 deaths in a row/ },
+  { mutation: "dying-daemon-returns", seed: 489, want: /^retries: app returns to/ },
+  { mutation: "dying-daemon-always-banned", seed: 11, want: /^retries: db is demoted/ },
+  { mutation: "dying-daemon-always-banned", seed: 33, want: /^health: .* nothing holds it/ },
 ] as const;
 
 /** At the current level, a look or a rule for failed stops would make the mutation harmless. */

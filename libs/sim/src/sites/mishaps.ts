@@ -176,7 +176,7 @@ export const MISHAPS: Readonly<Record<string, Step>> = {
   },
 };
 
-function spoilingOf(word: string): Spoiling {
-  if (word === "hang" || word === "late") return word;
+export function spoilingOf(word: string): Spoiling {
+  if (word === "hang" || word === "late" || word === "disk" || word === "refusal") return word;
   return word === "error" ? 1 : Number(word);
 }

@@ -40,9 +40,12 @@ interface Watched {
   readonly judge: SiteJudge;
   /** The replica of the newest leader, from which `judge` has its configuration. */
   readonly replica: () => Replica | undefined;
+  /** Called at each sample, with the time of the last change or fault of the cluster. */
+  readonly onSample?: (upheavalAtMs: number) => void;
 }
 
-export function watchOutages(world: World, { site, judge, replica: newest }: Watched): OutageJudge {
+export function watchOutages(world: World, watched: Watched): OutageJudge {
+  const { site, judge, replica: newest, onSample } = watched;
   const { queue } = world;
   const timeoutMs = operationTimeoutMs(site.resources);
   const outages = new OutageJudge({
@@ -67,6 +70,7 @@ export function watchOutages(world: World, { site, judge, replica: newest }: Wat
     const current = [replica.view.id, dc?.engineSession, digest, stopped, ...faults].join();
     if (current !== state) [state, changedAtMs] = [current, nowMs];
     if (faults.size > 0) disturbedAtMs = nowMs;
+    onSample?.(Math.max(changedAtMs, disturbedAtMs));
     let reports: Reports | undefined;
     const objection = outages.observe({
       nowMs,

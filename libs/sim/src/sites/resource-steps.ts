@@ -262,7 +262,7 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
 
 function cleanUp(at: Terminal, resource: string, node: string | null = null): void {
   if (at.parentOf(resource) === undefined) return;
-  at.request({ kind: "cleanup", resource, node }, () => at.agents.onCleanedUp(resource));
+  at.request({ kind: "cleanup", resource, node }, () => at.agents.onCleanedUp(resource, node));
 }
 
 function setsMeta(name: string, value: string | null): Step {

@@ -52,6 +52,8 @@ const RELOAD = { action: "reload-agent", restartParameters: ["path", "size"] };
 export class SiteAgents {
   readonly faults: AgentFaults = new AgentFaults();
   readonly processes: Processes = new Processes();
+  /** Called when the cluster has answered a cleanup. A null `node` stands for all nodes. */
+  onCleanup: (id: string, node: string | null) => void = () => {};
   readonly #world: World;
   readonly #judge: SiteJudge;
   readonly #primitives: ReadonlyMap<string, SitePrimitive>;
@@ -73,7 +75,8 @@ export class SiteAgents {
   }
 
   /** Waits until the judge has seen the configuration: a deletion may overtake a cleanup. */
-  onCleanedUp(id: string): void {
+  onCleanedUp(id: string, node: string | null): void {
+    this.onCleanup(id, node);
     this.#world.queue.after(0, () => this.#judge.onCleanedUp(id));
   }
 
@@ -134,6 +137,7 @@ export class SiteAgents {
       const fails = meaningOf(call, rc) === RC.error;
       const process = own();
       if (fails && task === "start" && process !== undefined) process.isBroken = true;
+      if (!fails && task === "start" && process !== undefined) this.#limitLife(node, process);
       if (!fails) this.#writeAttributes(node, operation);
       const isRoutine = call.purpose === undefined ? intervalMs > 0 : call.purpose === "patrol";
       if (!isRoutine || rc !== operation.targetRc) this.#world.note(`  < ${text}: ${rc}`);
@@ -143,6 +147,7 @@ export class SiteAgents {
         status: spoiling === "hang" ? "timeout" : "done",
         rc: spoiling === "late" ? RC.error : rc,
         exitReason: isBusy ? "the device is busy" : "",
+        ...((spoiling === "disk" || spoiling === "refusal") && { cause: spoiling }),
       };
       const canReload = operation.agent.type === "Service" && process !== undefined;
       return canReload && reportsReload(operation, outcome)
@@ -152,9 +157,19 @@ export class SiteAgents {
     return { durationMs: spoiling === "hang" ? timeoutMs : this.#durationMs(call), end, onKill };
   }
 
+  #limitLife(node: Machine, process: Process): void {
+    const { resource, place } = process;
+    const livesMs = this.faults.lifeMsOf({ resource, node: node.name });
+    if (livesMs === null) return;
+    this.#world.queue.after(livesMs, () => {
+      if (this.processes.at(node, resource, place) === process)
+        this.processes.end(node, resource, place);
+    });
+  }
+
   #exitCode(node: Machine, operation: Operation, spoiling: Spoiling | null): number {
     if (spoiling === null || spoiling === "late") return this.#work(node, operation);
-    if (spoiling === "hang") return RC.error;
+    if (typeof spoiling === "string") return RC.error;
     const { resource, task } = operation;
     const meaning = meaningOf(operation, spoiling);
     if (meaning === RC.error || task === "notify") return spoiling;
@@ -262,7 +277,7 @@ export class SiteAgents {
   }
 }
 
-function isPatrol({ transitionKey }: Operation): boolean {
+export function isPatrol({ transitionKey }: Operation): boolean {
   return transitionKey.endsWith(":patrol");
 }
 

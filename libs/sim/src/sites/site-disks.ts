@@ -17,6 +17,8 @@ import { type Lun, SiteLuns, wwidOf } from "./site-luns.ts";
 import { type Pairs, type Site, primitivesOf } from "./site.ts";
 
 const RC = { error: 1, wrongDisk: 5, notRunning: 7, blocked: 201, inUse: 202, otherDisk: 203 };
+/** The exit code of a start that only asks the DC for the grant of its disk. */
+export const ASKS_FOR_DISK: number = RC.otherDisk;
 const READ_MS = 10;
 /** How long a monitor waits for a stalled disk. */
 const STALLED_MS = 2_000;

@@ -24,6 +24,7 @@ import { LyingScheduler } from "./lying-scheduler.ts";
 import { ManualWork } from "./manual-work.ts";
 import { NodeExchange } from "./node-exchange.ts";
 import { watchOutages } from "./outage-watch.ts";
+import { RetryWatch } from "./retry-watch.ts";
 import { SiteAgents } from "./site-agents.ts";
 import { PROVIDER } from "./site-cib.ts";
 import { SiteDisks } from "./site-disks.ts";
@@ -48,6 +49,8 @@ export class SiteWorkload implements Workload {
   readonly allowance: Workload["allowance"];
   readonly judge: SiteJudge;
   readonly outages: OutageJudge;
+  /** Null unless the site asks for that judge. */
+  readonly retries: RetryWatch | null;
   readonly #world: World;
   readonly #site: Site;
   readonly #agents: SiteAgents;
@@ -111,8 +114,12 @@ export class SiteWorkload implements Workload {
       site,
       judge: this.judge,
       replica: () => this.#leader?.replica,
+      onSample: (upheavalAtMs) => this.retries?.observe(upheavalAtMs),
     });
     this.#agents = new SiteAgents(world, this.judge, site);
+    this.retries =
+      site.judgesRetries === true ? new RetryWatch(world, this.judge, this.#agents) : null;
+    this.#agents.onCleanup = (id, node) => this.retries?.onCleanedUp(id, node);
     this.#disks = new SiteDisks(world, site);
     const { judge } = this;
     const { processes, faults } = this.#agents;
@@ -120,7 +127,7 @@ export class SiteWorkload implements Workload {
       this.#workSince(this.#leader?.replica.cib.version.epoch ?? 0);
     this.#hands = new ManualWork({ world, judge, processes, faults, dcWork });
     this.#exchange = new NodeExchange(world, judge);
-    const isCareless = site.script.some((line) => line.endsWith(" now"));
+    const isCareless = site.script.some((line) => / now$|hand-rescue/.test(line));
     this.#strays = isCareless ? new StrayCopies(world, judge, site) : null;
     const primitives = primitivesOf(site.resources);
     const timesMs = primitives.map(({ workMs = QUICK_MS, checkMs = QUICK_MS }) => workMs + checkMs);
@@ -157,9 +164,9 @@ export class SiteWorkload implements Workload {
   beginAgent(node: Machine, operation: Operation): AgentWork | null {
     if (operation.agent.provider !== PROVIDER) return null;
     const orderedAtMs = this.#orderedAtMs.get(operation.transitionKey) ?? null;
-    return this.#disks.begin(node, operation, () =>
-      this.#agents.begin(node, operation, orderedAtMs),
-    );
+    const begin = (): AgentWork =>
+      this.#disks.begin(node, operation, () => this.#agents.begin(node, operation, orderedAtMs));
+    return this.retries?.begin(node.name, operation, begin) ?? begin();
   }
 
   onHang({ intervalMs, timeoutMs }: Operation): void {
@@ -187,7 +194,9 @@ export class SiteWorkload implements Workload {
     this.outages.onOrder(resource, this.#world.queue.nowMs);
   }
 
-  onInterrupted(node: NodeName, { resource, task, intervalMs }: Operation): void {
+  onInterrupted(node: NodeName, operation: Operation): void {
+    const { resource, task, intervalMs } = operation;
+    if (operation.agent.provider === PROVIDER) this.retries?.onResultLost(node, operation);
     if (intervalMs === 0) this.judge.onResultLost({ node, resource, task });
   }
 
@@ -211,6 +220,7 @@ export class SiteWorkload implements Workload {
     this.#followConfiguration(replica);
     this.#followUntying();
     this.#followNodes(replica);
+    this.retries?.onView(replica.view.id);
     if (replica.featureLevel >= LOOK_LEVEL) this.judge.onLooksEnabled();
     this.#disks.isGuarded = replica.featureLevel >= DISK_RECORDS_LEVEL;
     if (this.#worksByHand) this.#followReach();
@@ -273,6 +283,7 @@ export class SiteWorkload implements Workload {
     if (!this.#outdatedAtMs.has(replica.transition))
       this.#outdatedAtMs.set(replica.transition, this.#world.queue.nowMs);
     this.judge.onConfiguration(configuration);
+    this.retries?.onConfiguration(configuration);
     this.#agents.onTiesChanged();
     this.#hands.onConfiguration();
     this.#disks.continuity.onConfiguration(configuration);
@@ -287,11 +298,13 @@ export class SiteWorkload implements Workload {
     const isAdmitted = replica?.nodes.get(node)?.bootId === bootId;
     const isEarlyStart = !isAdmitted && this.#world.waitsForOn.mayHit(node, bootId);
     if (replica?.drills.current?.target === node || isEarlyStart) this.judge.onFenceRequest(node);
+    this.retries?.onSwitchOff(node);
     this.judge.onSwitchOff(node);
   }
 
   onPowerLoss(node: NodeName): void {
     this.judge.onPowerLoss(node);
+    this.retries?.onPowerLoss(node);
   }
 
   whyUnsettled(): string {
@@ -365,9 +378,10 @@ export class SiteWorkload implements Workload {
 
   /**
    * Replaces `home:ID` by the node with the resource's highest role, and `spare:ID` by the next.
+   * Both keep their first meaning. `host:ID` is where that role is now.
    */
   #resolve(word: string): string {
-    const [, kind, id] = /^(home|spare):(.+)/.exec(word) ?? [];
+    const [, kind, id] = /^(home|spare|host):(.+)/.exec(word) ?? [];
     if (id === undefined) return word;
     const { names, nodes } = this.#world;
     const primitive = [...this.judge.rules.primitives.values()].find(({ path }) =>
@@ -375,7 +389,9 @@ export class SiteWorkload implements Workload {
     );
     const host = (role: "promoted" | "active"): string | undefined =>
       names.find((name) => nodes.get(name)!.agents[role].has(primitive?.id ?? id));
-    const home = this.#homes.get(id) ?? host("promoted") ?? host("active") ?? names[0]!;
+    const current = host("promoted") ?? host("active") ?? names[0]!;
+    if (kind === "host") return current;
+    const home = this.#homes.get(id) ?? current;
     this.#homes.set(id, home);
     return kind === "home" ? home : names[(names.indexOf(home) + 1) % names.length]!;
   }

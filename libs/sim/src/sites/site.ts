@@ -19,7 +19,9 @@ export interface Site {
   readonly hasLyingScheduler?: boolean;
   /** If true, nothing in the script asks for the stop of a healthy guest, and the judge reports one. */
   readonly sparesGuests?: boolean;
-  /** The entry of careless-episodes.ts that the script is about. */
+  /** If true, judge/retries watches too. It knows only the steps of draw-retry-site.ts. */
+  readonly judgesRetries?: boolean;
+  /** What the script is about, such as an entry of careless-episodes.ts. */
   readonly episode?: string;
   readonly properties?: Pairs;
   readonly resources: readonly SiteResource[];

@@ -5,6 +5,7 @@ import { calmWorld } from "./calm-run.ts";
 import { drawCarelessSite } from "./draw-careless-site.ts";
 import { drawDiskSite } from "./draw-disk-site.ts";
 import { drawPairedSite } from "./draw-paired-site.ts";
+import { drawRetrySite } from "./draw-retry-site.ts";
 import { drawSite } from "./draw-site.ts";
 import type { Terminal } from "./step.ts";
 import { INTENTS, STEPS } from "./steps.ts";
@@ -44,6 +45,7 @@ test("every step is drawn", () => {
     drawPairedSite(seed),
     drawDiskSite(seed),
     drawDiskSite(seed + 50),
+    drawRetrySite(seed),
     drawCarelessSite(seed),
     drawCarelessSite(seed + 50),
   ])

@@ -7,6 +7,7 @@ import { FALLIBLE_STEPS } from "./fallible-steps.ts";
 import { MISHAPS } from "./mishaps.ts";
 import { PAIR_STEPS } from "./pair-steps.ts";
 import { RESOURCE_STEPS } from "./resource-steps.ts";
+import { RETRY_STEPS } from "./retry-steps.ts";
 import type { Step } from "./step.ts";
 
 export const STEPS: Readonly<Record<string, Step>> = {
@@ -17,6 +18,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   ...MISHAPS,
   ...PAIR_STEPS,
   ...DISK_STEPS,
+  ...RETRY_STEPS,
 };
 
 /**

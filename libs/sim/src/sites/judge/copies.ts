@@ -49,7 +49,7 @@ export interface Copy {
   crashedAs: Role | null;
   /** True from a failed probe until a later call shows its state. */
   hasFailedProbe: boolean;
-  /** The number of its recurring monitors that have failed. */
+  /** The number of its recurring monitors and promotions that have failed. */
   failures: number;
   /** True if it is active, and its last probe has exited with 2, 5 or 6. Its stop would fail. */
   isUnconfirmed: boolean;
@@ -166,6 +166,7 @@ export class Copies {
     else if (task !== "demote" && !(intervalMs > 0 && rc === RC.error)) copy.crashedAs = null;
     if (intervalMs > 0 && (rc === RC.error || (rc === RC.notRunning && copy.has.started)))
       copy.failures += 1;
+    if (task === "promote" && rc !== RC.ok) copy.failures += 1;
     if (intervalMs === 0)
       copy.isUnconfirmed = copy.has.started && task === "monitor" && CANNOT_RUN.has(exitCode);
     if (isProbe(call) && copy.isPromotedByHand) {
