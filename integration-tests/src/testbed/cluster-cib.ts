@@ -39,6 +39,8 @@ export function clusterCib({ layout, groups, agents, pdu, properties }: ClusterC
     "stonith-action": "off",
     "no-quorum-policy": "stop",
     "placement-strategy": "balanced",
+    // Tests time the loss of a node, which must not depend on the platform that runs them
+    "pause-tolerance": "0",
     ...properties,
   };
   const property = ([name, value]: [string, string]): string =>

@@ -105,11 +105,17 @@ export {
 export type { ClusterValue, MetaValue } from "./options/read-option.ts";
 export {
   PAUSE_TOLERANCE_MS_MAX,
-  addPauseToleranceOperation,
   pauseToleranceErrors,
   pauseToleranceProblem,
   pauseToleranceText,
 } from "./options/pause-tolerance.ts";
+export {
+  PROTECTED_PROPERTIES,
+  keepProperties,
+  mayReplaceProperties,
+  withOwnProperties,
+} from "./options/lasting-properties.ts";
+export type { OwnProperties } from "./options/lasting-properties.ts";
 export { OPTIONS_WITHOUT_EFFECT } from "./options/obsolete-options.ts";
 export { addPropertyOperation, setPropertyOperation } from "./options/add-property.ts";
 export {

@@ -106,8 +106,8 @@ function trackingVersion(
   client: QuorateClient,
   onVersion: (version: string) => void,
 ): QuorateClient {
-  const cibApply: QuorateClient["cibApply"] = async (operation, by) => {
-    const made = await client.cibApply(operation, by);
+  const cibApply: QuorateClient["cibApply"] = async (...request) => {
+    const made = await client.cibApply(...request);
     onVersion(formatVersion(made.version));
     return made;
   };

@@ -195,8 +195,15 @@ export interface QuorateClient
     /** Present if the caller's role hides some elements of the CIB. */
     partial?: true;
   }>;
-  /** Applies a change to the CIB. `by` names the requester in the log and in events. */
-  cibApply(operation: CibOperation, by: string): Promise<{ version: CibVersion }>;
+  /**
+   * Applies a change to the CIB. `by` names the requester in the log and in events. Unless `exact`
+   * is set, a replacement keeps the protected properties that it lacks, with a warning.
+   */
+  cibApply(
+    operation: CibOperation,
+    by: string,
+    options?: { readonly exact?: boolean },
+  ): Promise<{ version: CibVersion; warnings?: readonly string[] }>;
   /** Fails as these changes would fail for the caller's role, and changes nothing. */
   cibCheck(request: ChangeCheck): Promise<void>;
   cibVerify(xml: string): Promise<readonly Issue[]>;
@@ -520,21 +527,11 @@ function cibCalls(
       const answer = { xml, version: cibVersionFromProto(version), dc: dc ?? null, haveQuorum };
       return partial === true ? { ...answer, partial } : answer;
     },
-    async cibApply(operation, by) {
-      const request = { operation: cibOperationToProto(operation), by };
-      return {
-        version: cibVersionFromProto(
-          (
-            await unaryCall(
-              client,
-              "apply",
-              request,
-              changeLimitMs(limits, [operation]),
-              "cibApply",
-            )
-          ).version,
-        ),
-      };
+    async cibApply(operation, by, { exact = false } = {}) {
+      const request = { operation: cibOperationToProto(operation), by, ...(exact && { exact }) };
+      const limitMs = changeLimitMs(limits, [operation]);
+      const { version, warnings } = await unaryCall(client, "apply", request, limitMs, "cibApply");
+      return { version: cibVersionFromProto(version), ...(warnings.length > 0 && { warnings }) };
     },
     async cibCheck({ operations, calls }) {
       const request = { operations: operations.map(cibOperationToProto), calls: [...calls] };

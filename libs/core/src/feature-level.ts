@@ -113,3 +113,5 @@ export const DISK_RECORDS_LEVEL = 10;
 export const ENDED_FAILURES_LEVEL = 10;
 /** From this level on, failed starts are retried, and a successful retry ends the failure. */
 export const RETRY_LEVEL = 10;
+/** From this level on, the DC writes `pause-tolerance` and `cluster-name` if they are unset. */
+export const OWN_PROPERTIES_LEVEL = 10;

@@ -1,12 +1,15 @@
 /** Carries the state of the live configuration over into one that replaces it. Pure. */
-import { type XmlElement, configurationOf, withSection } from "@quorate/cib";
+import { type XmlElement, configurationOf, keepProperties, withSection } from "@quorate/cib";
 import { completeIds } from "./complete-ids.ts";
 import { Draft, DraftElement, draftOf, elementOf, plainPairs, plainSets } from "./draft.ts";
 import { areEquivalent } from "./element-equivalence.ts";
 import { allResources, cloneAround } from "./resources.ts";
 import { SECTIONS, type StateItem, containersOf, stateOf } from "./state-owners.ts";
 
-/** The treatment of the operators' state. `warn` overwrites that state, with a warning. */
+/**
+ * The treatment of the operators' state. `warn` is for a replacement of the whole configuration: it
+ * overwrites that state with a warning, but keeps the protected properties.
+ */
 export type OperatorState = "keep" | "warn" | "write";
 
 export interface KeptState {
@@ -33,7 +36,9 @@ export function keepLiveState(
   operatorState: OperatorState = "warn",
   exemptNames: readonly string[] = [],
 ): KeptState {
-  const [from, to] = [new Draft(live), new Draft(wanted)];
+  const completed =
+    operatorState === "warn" ? keepProperties(live, wanted) : { root: wanted, warnings: [] };
+  const [from, to] = [new Draft(live), new Draft(completed.root)];
   const [old, next] = [resourcesById(from), resourcesById(to)];
   const containers = containersOf(to);
   const containerOf = ({ within }: StateItem): DraftElement | undefined =>
@@ -77,6 +82,7 @@ export function keepLiveState(
     } else if (operatorState === "warn") changed.push(item);
   }
   const warnings = [
+    ...completed.warnings,
     ...listing("left as it is in the cluster, because it is state", kept),
     ...listing("new resources take this state of their agents, which may be out of date", taken),
     ...listing("a copy is out of date, but its ban is removed with its resource", lost),

@@ -2,6 +2,7 @@
 import {
   CLUSTER_OPTIONS,
   type ClusterOptionName,
+  PROTECTED_PROPERTIES,
   type XmlElement,
   attribute,
   descendants,
@@ -24,8 +25,6 @@ interface OmittedSetting {
   readonly isProtected: boolean;
 }
 
-/** To reset one of these by accident could get a node fenced, or give away rights. */
-const PROTECTED = ["pause-tolerance", "two-node", "stonith-watchdog-timeout", "enable-acl"];
 const OF_CLUSTER = [
   "cluster-infrastructure",
   "cluster-name",
@@ -96,7 +95,7 @@ function omittedSettings(
         name,
         title,
         isDrift,
-        isProtected: names.some((one) => PROTECTED.includes(one)),
+        isProtected: names.some((one) => PROTECTED_PROPERTIES.includes(one)),
       };
     }),
   );

@@ -4,7 +4,7 @@ import type { CibOperation, XmlElement } from "../types.ts";
 import { attribute, child, children, makeElement } from "../xml/element.ts";
 import { serializeXml } from "../xml/serialize-xml.ts";
 
-const BOOTSTRAP_SET = "cib-bootstrap-options";
+export const BOOTSTRAP_SET = "cib-bootstrap-options";
 
 /** Returns the operation that adds the property to a CIB that does not set it yet. */
 export function addPropertyOperation(

@@ -1,13 +1,12 @@
 /**
- * Validates and writes the cluster property `pause-tolerance`. The value is validated when the CIB
+ * Validates the cluster property `pause-tolerance`. The value is validated when the CIB
  * is changed and by `cib verify`. A stored CIB is loaded even if its value is invalid.
  */
 import type { Issue } from "@quorate/core";
 import { liveIssue } from "../check/issue-for-element.ts";
-import type { CibOperation, XmlElement } from "../types.ts";
+import type { XmlElement } from "../types.ts";
 import { readIntervalMs } from "../values.ts";
 import { attribute, child, descendants } from "../xml/element.ts";
-import { addPropertyOperation } from "./add-property.ts";
 
 export const PAUSE_TOLERANCE_MS_MAX = 600_000;
 const NAME = "pause-tolerance";
@@ -50,11 +49,4 @@ export function pauseToleranceErrors(root: XmlElement): Issue[] {
 /** Formats a duration as a value of `pause-tolerance`, such as `30s` or `8030ms`. */
 export function pauseToleranceText(ms: number): string {
   return ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`;
-}
-
-/**
- * Returns the operation that adds `pause-tolerance` to a CIB that does not set the property yet.
- */
-export function addPauseToleranceOperation(root: XmlElement, value: string): CibOperation {
-  return addPropertyOperation(root, { name: NAME, value });
 }

@@ -18,6 +18,7 @@ import { NearMissReporter } from "./near-miss-reporter.ts";
 import { type NetworkFilePorts, NetworkSync } from "./sync-cluster-address-file.ts";
 import { Patrol, type PatrolPorts } from "./patrol.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
+import { PropertyWriter, type ReadOwnProperties } from "./property-writer.ts";
 import { type EvaluateReadiness, ReadinessWatch } from "./readiness-watch.ts";
 import { RecipientCoverage } from "./recipient-coverage.ts";
 import { ReplicationWatch } from "./replication-watch.ts";
@@ -49,6 +50,8 @@ export interface BackgroundPorts {
   readonly evaluateReadiness?: EvaluateReadiness;
   /** If absent, servers that share a node are never reported. */
   readonly findSharedNodes?: FindSharedNodes;
+  /** If absent, unset properties stay unset. */
+  readonly ownProperties?: ReadOwnProperties;
   readonly checkReplication: CheckReplication;
   readonly rolling: RollingPorts & { readonly perform: PerformTask };
 }
@@ -117,6 +120,7 @@ export class BackgroundTasks {
       this.problems,
       new LinkWatch(context, this.attributes, ports.links),
       new MoveLeaseWatch(context),
+      new PropertyWriter(context, ports.ownProperties ?? (() => null)),
       new NearMissReporter(context),
       new DeviceChecker(context, ports.deviceChecks),
       new AccessWatch(context, ports.deviceChecks),

@@ -51,15 +51,15 @@ export function admitCibOperation(
 
 /**
  * True if the log should get the operation's result as a patch: for a whole document, and if the
- * checks are slow. Other operations are logged as they are, and so conflict with no other change.
+ * caller needs one. Other operations are logged as they are, and so conflict with no other change.
  */
 export function isLoggedAsPatch(
   { lastChange }: Pick<Replica, "lastChange">,
   operation: CibOperation,
-  { isSlowToCheck = false }: { readonly isSlowToCheck?: boolean } = {},
+  { needsPatch = false }: { readonly needsPatch?: boolean } = {},
 ): boolean {
   if (lastChange.atMs === 0 || operation.section === "status") return false;
-  return replacesDocument(operation) || isSlowToCheck;
+  return replacesDocument(operation) || needsPatch;
 }
 
 /** Returns one line for each problem that `changed` has and the current CIB has not. */

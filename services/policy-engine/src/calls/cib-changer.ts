@@ -36,8 +36,8 @@ export interface CibChangerParts {
 }
 
 /**
- * Resolves when the change is committed and applied. `edited` is the document of a replacement that
- * this node has planned.
+ * Resolves with the warnings when the change is committed and applied. `edited` is the document of
+ * a replacement that this node has planned.
  */
 export type ChangeCib = (
   asked: CibOperation,
@@ -46,9 +46,11 @@ export type ChangeCib = (
     readonly caller: Caller;
     readonly isCancelled?: () => boolean;
     readonly sparesUsers?: boolean;
+    /** See `PatchJob`. */
+    readonly keepsProperties?: boolean;
   },
   edited?: XmlElement,
-) => Promise<void>;
+) => Promise<readonly string[]>;
 
 export function createCibChanger(parts: CibChangerParts): ChangeCib {
   const { engine, requests, disk, clock, log, agentSecrets = UNKNOWN_AGENTS } = parts;
@@ -70,11 +72,12 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
   }
 
   const change: ChangeCib = async (asked, who, edited) => {
-    const { by, caller } = who;
+    const { by, caller, keepsProperties = false } = who;
     disk.demandRoom();
     await warmChecks(replica.cib.root);
     const isSlow = edited === undefined && isSlowToCheck(replica.cib, asked, caller);
-    if (isLoggedAsPatch(replica, asked, { isSlowToCheck: isSlow }))
+    // Only a patch is made again if a property changes before the commit
+    if (isLoggedAsPatch(replica, asked, { needsPatch: isSlow || keepsProperties }))
       return storePatch(asked, { ...parts, ...who, replica, agentSecrets }, edited);
     requireLoadableSize(asked.xml);
     let operation = await admitChangeOf(parts, asked, caller);
@@ -84,7 +87,7 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
       if (epochText(replica.cib.version) !== epoch) {
         // Describing may wait for agents. Rights and secrets may have changed meanwhile
         operation = await admitChangeOf(parts, asked, caller);
-        if (operation === null) return;
+        if (operation === null) return [];
         prepared = await prepare(operation, { describes: false });
       }
       try {
@@ -95,7 +98,7 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
           by,
           ...prepared,
         }));
-        return;
+        return [];
       } catch (error) {
         const isStale = isQuorateError(error) && error.code === "QUORATE_CIB_STALE";
         if (
@@ -106,11 +109,12 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
           throw error;
       }
     }
+    return [];
   };
 
   return async (asked, who, edited) => {
     try {
-      await change(asked, who, edited);
+      return await change(asked, who, edited);
     } catch (error) {
       if (isQuorateError(error)) {
         const { section, kind } = asked;

@@ -1,6 +1,6 @@
 /** CibService: reads the CIB from the local replica, writes through the log, and validates XML. */
 import { type Caller, mayReadAll, readableCib, seesSecrets } from "@quorate/access";
-import { child, parseCib, serializeXml, withoutChild } from "@quorate/cib";
+import { child, mayReplaceProperties, parseCib, serializeXml, withoutChild } from "@quorate/cib";
 import {
   type Engine,
   editableInput,
@@ -89,8 +89,10 @@ export function createCibService(options: CibServiceOptions): CibServiceServer {
     apply: rpcHandler(async (request: ApplyRequestProto, call: object) => {
       const isCancelled = (): boolean => "cancelled" in call && call.cancelled === true;
       const who = { by: request.by, caller: callerOf(call), isCancelled };
-      await changeCib(cibOperationFromProto(request.operation), who);
-      return { version: cibVersionToProto(replica.cib.version) };
+      const operation = cibOperationFromProto(request.operation);
+      const keepsProperties = request.exact !== true && mayReplaceProperties(operation);
+      const warnings = await changeCib(operation, { ...who, keepsProperties });
+      return { version: cibVersionToProto(replica.cib.version), warnings: [...warnings] };
     }, log),
     check: rpcHandler(async (request: CheckRequestProto, call: object) => {
       const changes = { ...request, operations: request.operations.map(cibOperationFromProto) };

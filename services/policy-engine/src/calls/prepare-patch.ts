@@ -12,6 +12,7 @@ import {
   configurationOf,
   equalElements,
   isKnownValid,
+  keepProperties,
   parseXml,
   readVersion,
   replaceOperation,
@@ -31,6 +32,8 @@ import {
 export interface PatchJob {
   readonly operation: CibOperation;
   readonly caller: Caller;
+  /** True for a replacement that keeps the protected properties which it lacks. */
+  readonly keepsProperties: boolean;
   /** The private parameters of each agent, by its full name. */
   readonly privateNames: ReadonlyMap<string, ReturnType<PrivateParameters>>;
 }
@@ -47,6 +50,7 @@ export interface AuthorizedChange {
   readonly operation: CibOperation;
   /** An error means that the operation cannot be applied to this CIB. */
   readonly patch: Result<PreparedPatch, ReturnType<typeof cibRefusal>>;
+  readonly warnings: readonly string[];
 }
 
 const DESCRIBED_ENTRIES_MAX = 500;
@@ -69,10 +73,13 @@ export function patchOfOperation(cib: Cib, job: PatchJob): AuthorizedChange | nu
   if (!admitted.ok) throw new QuorateError("QUORATE_CIB_INVALID", admitted.error.join("\n"));
   const { operation, result } = admitted.value;
   const applied = result === null ? applyOperation(cib, operation) : ok(result);
-  const patch = applied.ok
-    ? ok(prepared(cib, createCibPatch(cib, applied.value.root, operation)))
-    : err(cibRefusal(applied.error));
-  return { operation: allowed.value, patch };
+  if (!applied.ok)
+    return { operation: allowed.value, patch: err(cibRefusal(applied.error)), warnings: [] };
+  const { root, warnings } = job.keepsProperties
+    ? keepProperties(cib.root, applied.value.root)
+    : { root: applied.value.root, warnings: [] };
+  const patch = ok(prepared(cib, createCibPatch(cib, root, operation)));
+  return { operation: allowed.value, patch, warnings };
 }
 
 /**

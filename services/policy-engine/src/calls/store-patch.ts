@@ -39,6 +39,8 @@ export interface CheckContext {
   readonly agentSecrets: AgentSecrets;
   /** Makes the checks that would hold up the policy loop. */
   readonly reviewer: Pick<Analyst, "run">;
+  /** See `PatchJob`. */
+  readonly keepsProperties?: boolean;
 }
 
 interface StoreContext extends CheckContext {
@@ -55,21 +57,22 @@ interface StoreContext extends CheckContext {
 const QUICKLY_AUTHORIZED_MAX = 1_500;
 
 /**
- * Resolves when the change is applied on this node. `edited` is the operation's document, if this
- * node has planned it. After a concurrent change of the configuration, the operation is judged anew.
+ * Resolves with the warnings when the change is applied on this node. `edited` is the operation's
+ * document, if this node has planned it. After a concurrent change of the configuration, the
+ * operation is judged anew.
  */
 export async function storePatch(
   operation: CibOperation,
   context: StoreContext,
   edited?: XmlElement,
-): Promise<void> {
+): Promise<readonly string[]> {
   const { replica, requests, caller } = context;
   const catchUp = (): Promise<unknown> =>
     requests.ask((requestId) => ({ kind: "read", requestId }));
   requireCurrentAttributes(replica.cib, edited);
   const isTrusted = edited !== undefined && !isRestricted(replica.cib, caller);
   const ofEdit = isTrusted ? patchOfEdit(replica, edited) : null;
-  if (ofEdit !== null && (await commit(ofEdit, revisionIndex(replica), context))) return;
+  if (ofEdit !== null && (await commit(ofEdit, revisionIndex(replica), context))) return [];
   // Access rights and the real values of masked secrets must come from the latest CIB
   if (caller.kind === "user" || mayHaveMask(operation)) await catchUp();
   const { version } = replica.cib;
@@ -80,12 +83,12 @@ export async function storePatch(
     requireCurrentAttributes(replica.cib, edited);
     const base = revisionIndex(replica);
     const authorized = await authorizeChange(replica.cib, operation, context);
-    if (authorized === null) return;
-    const { patch } = authorized;
+    if (authorized === null) return [];
+    const { patch, warnings } = authorized;
     if (!patch.ok) {
       await catchUp();
       if (base === revisionIndex(replica)) throw refusalError(patch.error);
-    } else if (await commit(patch.value, base, context)) return;
+    } else if (await commit(patch.value, base, context)) return warnings;
   }
   const message = "other clients keep modifying the CIB; nothing was changed. Try again";
   throw new QuorateError("QUORATE_CIB_STALE", message);
@@ -110,14 +113,14 @@ export function isSlowToCheck(cib: Cib, operation: CibOperation, caller: Caller)
 export async function authorizeChange(
   cib: Cib,
   operation: CibOperation,
-  { caller, agentSecrets, reviewer }: CheckContext,
+  { caller, agentSecrets, reviewer, keepsProperties = false }: CheckContext,
 ): Promise<AuthorizedChange | null> {
   requireLoadableSize(operation.xml);
   const namesOf = isRestricted(cib, caller) ? await agentSecrets(cib.root) : null;
   const privateNames = new Map(
     namesOf && resourcesOf(cib.root).map((one) => [agentName(one), namesOf(one)] as const),
   );
-  const job = { operation, caller, privateNames };
+  const job = { operation, caller, privateNames, keepsProperties };
   return isSlowToCheck(cib, operation, caller)
     ? reviewer.run("patch", cib, job)
     : patchOfOperation(cib, job);

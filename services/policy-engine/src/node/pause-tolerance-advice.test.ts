@@ -1,4 +1,4 @@
-import { addPauseToleranceOperation, applyOperation, emptyCib, loadCib } from "@quorate/cib";
+import { addPropertyOperation, applyOperation, emptyCib, loadCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { createPauseNotes } from "./pause-tolerance-advice.ts";
 
@@ -10,6 +10,9 @@ test("a virtual machine gets the note until the property is set, even to 0", asy
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.error));
   const { cib } = loaded.value;
   expect(notes(cib)).toEqual([expect.stringContaining("quorate property set pause-tolerance=10s")]);
-  const changed = applyOperation(cib, addPauseToleranceOperation(cib.root, "0"));
+  const changed = applyOperation(
+    cib,
+    addPropertyOperation(cib.root, { name: "pause-tolerance", value: "0" }),
+  );
   expect(changed.ok && notes(changed.value)).toEqual([]);
 });

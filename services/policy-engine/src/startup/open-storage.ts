@@ -1,9 +1,17 @@
 /** Startup, step 1: opens the store and restores the engine from it. */
 import { join } from "node:path";
+import { detectPlatform } from "@quorate/machine";
 import { type EngineStored, type Engine, RosterPublisher } from "@quorate/policy-engine";
-import { openStore, storeFileIdentity, systemTimers, writeRoster } from "@quorate/runtime";
+import {
+  openStore,
+  runProcess,
+  storeFileIdentity,
+  systemTimers,
+  writeRoster,
+} from "@quorate/runtime";
 import { createEngine } from "../create-engine.ts";
-import { readInitialCib } from "../store/initial-cib.ts";
+import { ownProperties } from "../node/own-properties.ts";
+import { completeInitialCib, readInitialCib } from "../store/initial-cib.ts";
 import { createLogStore } from "../store/log-store.ts";
 import type { StartOptions } from "./start-options.ts";
 
@@ -32,7 +40,10 @@ export async function openStorage(options: StartOptions): Promise<Storage> {
   // CIB.
   const initialCib = logStore.hasHistory()
     ? null
-    : await readInitialCib(config.policyEngine.initialCib, { config, log });
+    : completeInitialCib(
+        await readInitialCib(config.policyEngine.initialCib, { config, log }),
+        ownProperties(config.cluster, await detectPlatform(runProcess)),
+      );
   const stored = await logStore.load();
   const engine = createEngine({ config, initialCib, stored, clock });
   const { electorate } = engine;

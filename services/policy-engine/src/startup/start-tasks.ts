@@ -20,7 +20,7 @@ import {
   rpcListen,
 } from "@quorate/runtime";
 import { detectPlatform, inspectPacemaker } from "@quorate/machine";
-import { configurationOf, findById } from "@quorate/cib";
+import { type OwnProperties, configurationOf, findById } from "@quorate/cib";
 import { reasonOf } from "@quorate/core";
 import { HOST_KEY_FILES } from "@quorate/fencing-gateway";
 import type { Copy, MachineFacts } from "@quorate/health";
@@ -32,6 +32,7 @@ import { createNetworkWatch } from "../networks/network-watch.ts";
 import type { FallbackRoutes } from "../bus/fallback-routes.ts";
 import { isOnLink } from "../node/link-test.ts";
 import { configNotes } from "../node/config-notices-for-status.ts";
+import { ownProperties } from "../node/own-properties.ts";
 import { createPauseNotes } from "../node/pause-tolerance-advice.ts";
 import { watchPacemaker } from "../node/pacemaker-watch.ts";
 import type { FenceTestParts } from "../calls/fence-test-call.ts";
@@ -91,6 +92,9 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
   });
   const networks = createNetworkWatch({ timers: systemTimers(clock), log });
   shutdown.on("network watch", () => networks.close());
+  const platform = detectPlatform(runProcess);
+  let own: OwnProperties | null = null;
+  void platform.then((detected) => (own = ownProperties(config.cluster, detected)));
   const tasks = new BackgroundTasks(
     {
       node,
@@ -117,6 +121,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
       },
       networkFile: networkFile(options),
       networks,
+      ownProperties: () => own,
       hostKeys: hostKeyFiles(options),
       checkReplication: (onDone) => void parts.checkCopies().then(onDone),
       rolling: rollingPorts(options, parts, engine),
@@ -134,7 +139,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
     },
   );
   shutdown.on("background tasks", () => tasks.stop());
-  const pauseNotes = createPauseNotes(node, detectPlatform(runProcess));
+  const pauseNotes = createPauseNotes(node, platform);
   const status = createStatusReader({
     config,
     engine,

@@ -185,6 +185,9 @@ test("two nodes bootstrap with the largest configuration and a large status", as
         return xml.split("<primitive").length;
       };
       await expect.poll(resources).toBeGreaterThan(300);
+      const request = { section: cibSectionToProto("crm_config"), latest: true };
+      const { xml } = await unaryCall(client, "query", request, 60_000);
+      expect(xml).toMatch(/"cluster-name" value="c".*"pause-tolerance" value="(?:3|10|30)s"/s);
     }
   } finally {
     for (const client of clients) client.close();

@@ -1,17 +1,20 @@
 /** Reads and validates the initial CIB, which the first leader proposes at bootstrap. */
 import {
   type Cib,
+  type OwnProperties,
   XML_LIMITS,
   XML_TEXT,
+  emptyCib,
   heartbeatNamed,
   liveErrors,
   maskedValueErrors,
   parseCib,
   parseXml,
   withCanonicalCase,
+  withOwnProperties,
 } from "@quorate/cib";
 import { INITIAL_CIB_BYTES_MAX, configurationText } from "@quorate/policy-engine";
-import { QuorateError, reasonOf } from "@quorate/core";
+import { QuorateError, assert, reasonOf } from "@quorate/core";
 import { badInputText, decodeText, isBadInput, readBytes } from "@quorate/runtime/input";
 import type { Logger, QuorateConfig } from "@quorate/runtime";
 import { agentEnvironment } from "../inspect/agent-calls.ts";
@@ -46,6 +49,16 @@ export async function readInitialCib(file: string | null, node?: Node): Promise<
   const bytes = Buffer.byteLength(text);
   if (bytes > INITIAL_CIB_BYTES_MAX) throw invalid(tooLarge(file, bytes));
   return text;
+}
+
+/**
+ * Adds the cluster's own properties to the result of `readInitialCib`. The DC would write them a
+ * moment later, but that would make the first change of a user's script stale.
+ */
+export function completeInitialCib(text: string | null, own: OwnProperties): string {
+  const parsed = parseXml(text ?? configurationText(emptyCib()));
+  assert(parsed.ok, "the initial CIB has been validated");
+  return configurationText({ root: withOwnProperties(parsed.value, own) });
 }
 
 async function withChosenAgents(cib: Cib, text: string, { config, log }: Node): Promise<Cib> {

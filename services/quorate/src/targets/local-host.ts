@@ -36,6 +36,9 @@ import { isRunByAgent } from "./run-by-agent.ts";
 import { warnOfHolds } from "./hold-warnings.ts";
 import { environmentWith, witnessesAmong } from "./witnesses.ts";
 
+/** A plan lacks a property only if the user has asked to remove it. */
+const AS_PLANNED = { exact: true } as const;
+
 /** With `validates`, the agents of a running cluster validate the parameters that have changed. */
 export function localHost(
   cli: Cli,
@@ -99,7 +102,7 @@ export async function replaceCib(
   root: XmlElement,
 ): Promise<CibVersion | null> {
   try {
-    return (await client.cibApply(replacementBy(root), cli.environment.user)).version;
+    return (await client.cibApply(replacementBy(root), cli.environment.user, AS_PLANNED)).version;
   } catch (error) {
     if (isQuorateError(error) && error.code === "QUORATE_CIB_STALE") return null;
     throw error;
@@ -152,7 +155,8 @@ async function store(
   { changes, transient }: Pick<Plan, "changes" | "transient">,
 ): Promise<CibVersion | null> {
   let version: CibVersion | null = null;
-  for (const change of changes) ({ version } = await client.cibApply(change, environment.user));
+  for (const change of changes)
+    ({ version } = await client.cibApply(change, environment.user, AS_PLANNED));
   for (const setting of transient) await client.setAttribute({ ...setting, value: null });
   return version;
 }

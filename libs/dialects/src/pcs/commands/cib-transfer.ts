@@ -1,5 +1,12 @@
 /** `pcs cluster cib` and `cib-push`. */
-import { type CibSection, type XmlElement, child, parseCib, parseXml } from "@quorate/cib";
+import {
+  type CibSection,
+  type XmlElement,
+  child,
+  keepProperties,
+  parseCib,
+  parseXml,
+} from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { refuse } from "@quorate/operations";
 import { type Call, type Commands, type Plan, finalCheck } from "../call.ts";
@@ -67,6 +74,9 @@ function push(call: Call): Plan {
   if (scope !== undefined) {
     const target = scope === "configuration" ? draft.configuration : draft.section(scope);
     target.replaceChildren(readSection(call, file, scope).children);
+    const kept = keepProperties(call.root, draft.toRoot());
+    draft.section("crm_config").replaceChildren(sectionOf(kept.root, "crm_config")?.children ?? []);
+    call.warnings.push(...kept.warnings);
     return call.edit();
   }
   const args = ["cib", "replace", file];

@@ -114,6 +114,15 @@ const valueOf = (id: string): string | null => {
 };
 const statusText = (): string => JSON.stringify(child(cib.root, "status"));
 
+test("a restore keeps the protected properties that the backup lacks", async () => {
+  expect(await run("backup", "b.xml")).toBe(0);
+  const pair = '<nvpair id="o2" name="pause-tolerance" value="10s"/>';
+  await change("crm_config", `<cluster_property_set id="options">${pair}</cluster_property_set>`);
+  expect(await run("restore", "b.xml")).toBe(0);
+  expect(errors).toContain("kept pause-tolerance, which the new configuration lacks");
+  expect([out, valueOf("o2")]).toEqual([expect.stringContaining("No changes"), "10s"]);
+});
+
 describe("backup", () => {
   test("writes an owner-only file that is a valid CIB", async () => {
     expect(await run("backup", "b.xml")).toBe(0);

@@ -1,7 +1,14 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Cib, applyOperation, clusterOption, parseCib, serializeCib } from "@quorate/cib";
+import {
+  type Cib,
+  applyOperation,
+  clusterOption,
+  parseCib,
+  serializeCib,
+  setPropertyOperation,
+} from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { afterEach, beforeEach, expect, test, onTestFinished, vi } from "vitest";
 import {
@@ -55,6 +62,26 @@ test("--pause-tolerance survives an interrupted init", async () => {
   await markTolerancePending(dataDir, "0");
   expect(await init()).toContain("is 0, as requested");
   expect(clusterOption(cib, "pause-tolerance")).toBe("0");
+});
+
+function setTolerance(value: string): Promise<unknown> {
+  return client.cibApply(setPropertyOperation(cib.root, { name: "pause-tolerance", value }), "t");
+}
+
+test("--pause-tolerance replaces the value with which the cluster has started", async () => {
+  await markTolerancePending(dataDir, "5s");
+  await setTolerance("30s");
+  expect(await init()).toContain("is 5s, as requested");
+  expect(serializeCib(cib).match(/name="pause-tolerance" value="\w+"/g)).toEqual([
+    'name="pause-tolerance" value="5s"',
+  ]);
+  expect(serializeCib(cib)).toContain("resource-stickiness");
+});
+
+test("a value that was set after an interrupted init stays", async () => {
+  await markTolerancePending(dataDir, "5s");
+  await setTolerance("7s");
+  expect(await init()).toContain("stays 7s");
 });
 
 test("init does not change the timing of an existing cluster", async () => {

@@ -9,7 +9,6 @@ import { join } from "node:path";
 import {
   type Cib,
   type CibOperation,
-  addPauseToleranceOperation,
   attribute,
   child,
   clusterOption,
@@ -17,6 +16,7 @@ import {
   descendants,
   pauseToleranceProblem,
   readClusterOption,
+  setPropertyOperation,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
@@ -82,15 +82,20 @@ export async function applyInitialTolerance(
   const marker = join(dataDir, MARKER);
   const cib = await fetchCib(client);
   const current = clusterOption(cib, NAME);
-  if (current === null && (await exists(marker))) {
-    const chosen = given ?? (await readText(marker));
-    const value = chosen || recommendedPauseTolerance(platform);
+  if (await exists(marker)) {
+    const usual = recommendedPauseTolerance(platform);
+    // A cluster starts with its platform's value. Any other was set after an interrupted `init`
+    const isUntouched = (current ?? usual) === usual;
+    const chosen = given ?? (isUntouched ? await readText(marker) : "");
+    const value = chosen || (current ?? usual);
     const zone = timeZoneDefault(cib);
     if (zone !== null) await client.cibApply(zone, by);
     if (!hasDefaultStickiness(cib)) await client.cibApply(DEFAULT_STICKINESS, by);
-    await client.cibApply(addPauseToleranceOperation(cib.root, value), by);
+    if (value !== current)
+      await client.cibApply(setPropertyOperation(cib.root, { name: NAME, value }), by);
     await rm(marker, { force: true });
-    return { value, source: chosen ? "option" : "platform", platform };
+    if (chosen) return { value, source: "option", platform };
+    return { value, source: isUntouched ? "platform" : "existing", platform };
   }
   await rm(marker, { force: true });
   if (given !== undefined && readClusterOption(NAME, given) !== clusterValue(cib, NAME)) {

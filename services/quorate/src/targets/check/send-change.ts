@@ -11,7 +11,7 @@ import {
   upgradeFragment,
   withCanonicalCase,
 } from "@quorate/cib";
-import type { Cli } from "@quorate/cli";
+import { type Cli, writeWarnings } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
 import { type Issue, QuorateError } from "@quorate/core";
 import type { CibOperation } from "@quorate/wire";
@@ -26,6 +26,8 @@ export interface ChangeSource {
   readonly name: string;
   /** True if the target is a running cluster, which does not support every CIB feature. */
   readonly isLive: boolean;
+  /** True if the user has asked to remove each property that a replacement lacks. */
+  readonly exact?: boolean;
   /** Converts the validated operation into one that fails after a concurrent change. */
   readonly guard?: (operation: CibOperation) => CibOperation;
 }
@@ -37,7 +39,7 @@ export interface ChangeSource {
 export async function sendChange(
   cli: Cli,
   operation: CibOperation,
-  { name, isLive, guard }: ChangeSource,
+  { name, isLive, exact = false, guard }: ChangeSource,
 ): Promise<CibVersion> {
   const whole = operation.kind === "replace" && operation.section === "all";
   const { xml } = operation;
@@ -61,7 +63,9 @@ export async function sendChange(
     cli.environment.writeError(`${issueLine(name, issue)}\n`);
   }
   const client = await cli.client();
-  const { version } = await client.cibApply(guard?.(sent) ?? sent, cli.environment.user);
+  const { user } = cli.environment;
+  const { version, warnings = [] } = await client.cibApply(guard?.(sent) ?? sent, user, { exact });
+  writeWarnings(cli, warnings);
   await warnOfHolds(cli, client);
   return version;
 }

@@ -5,11 +5,15 @@
 import {
   type Cib,
   type CibOperation,
+  configurationOf,
   epochText,
+  keepProperties,
+  mayReplaceProperties,
   parseXml,
   replaceOperation,
   revertedDocument,
   serializeCib,
+  withSection,
 } from "@quorate/cib";
 import type { ChangeCheck, QuorateClient } from "@quorate/client";
 import { isSameEpoch } from "@quorate/replica";
@@ -23,7 +27,7 @@ import {
 } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
 import { conflictWarnings } from "@quorate/health";
-import { keepLiveState } from "@quorate/operations";
+import { keepLiveState, replacementBy } from "@quorate/operations";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { plannedByCommand } from "../planned-by-command.ts";
 
@@ -48,13 +52,21 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
       const { cib } = replica;
       return { xml: serializeCib(cib), version: cib.version, dc: null, haveQuorum: true };
     },
-    async cibApply(operation, by) {
+    async cibApply(asked, by, { exact = false } = {}) {
       // Reject an invalid change before it is simulated
-      const valid = admitCibOperation(replica, operation);
+      const valid = admitCibOperation(replica, asked);
       if (!valid.ok) throw new QuorateError("QUORATE_CIB_INVALID", valid.error.join("\n"));
+      const { root } = replica.cib;
+      const { result } = valid.value;
+      const keeps = result !== null && !exact && mayReplaceProperties(asked);
+      const kept = keeps ? keepProperties(root, result.root) : null;
+      const operation =
+        kept === null || kept.root === result?.root
+          ? asked
+          : replacementBy(withSection(root, configurationOf(kept.root)));
       apply((about) => ({ kind: "cib", ...about, by, operation }));
       operations.push(operation);
-      return { version: replica.cib.version };
+      return { version: replica.cib.version, warnings: kept?.warnings ?? [] };
     },
     async cibRevert({ version, expected = start.version, by }) {
       if (!isSameEpoch(expected, start.version)) {

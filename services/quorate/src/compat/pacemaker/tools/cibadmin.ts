@@ -23,7 +23,7 @@ import { CommandFailure, EXIT, withTimeout } from "@quorate/cli";
 import { QuorateError } from "@quorate/core";
 import { md5Hex } from "@quorate/ocf";
 import type { CibOperation, CibSection } from "@quorate/wire";
-import { sendChange } from "../../../targets/check/send-change.ts";
+import { type ChangeSource, sendChange } from "../../../targets/check/send-change.ts";
 import { upgradeCibFile } from "../../../targets/cib-file/cib-file-client.ts";
 import { generalFlags } from "../common-flags.ts";
 import { applyPatch } from "../diff/apply-patch.ts";
@@ -322,15 +322,18 @@ async function patch(given: Given, context: ToolContext): Promise<number> {
   // Send the CIB version that was read earlier, so that the cluster rejects the operation if the
   // configuration has changed since
   const xml = serializeXml(withVersion(patched.value, readVersion(root)).root);
-  return send({ kind: "replace", section: "all", xml, force: false }, context, name);
+  return send({ kind: "replace", section: "all", xml, force: false }, context, {
+    name,
+    exact: true,
+  });
 }
 
 async function send(
   operation: CibOperation,
   { cli, cibFile }: ToolContext,
-  name = "the CIB",
+  source: Partial<Pick<ChangeSource, "name" | "exact">> = {},
 ): Promise<number> {
-  await sendChange(cli, operation, { name, isLive: cibFile === null });
+  await sendChange(cli, operation, { name: "the CIB", ...source, isLive: cibFile === null });
   return EXIT.ok;
 }
 
@@ -423,7 +426,7 @@ async function removeHere(
     attribute(one, "id") !== null && all.filter((other) => sameIdentity(other, one)).length === 1;
   const around = all.findLast((one) => isAround(one) && isOnly(one)) ?? home;
   const xml = serializeXml(without(around, found));
-  return send({ kind: "replace", section, xml, force: false }, context);
+  return send({ kind: "replace", section, xml, force: false }, context, { exact: true });
 }
 
 function without(element: XmlElement, gone: readonly XmlElement[]): XmlElement {
@@ -464,14 +467,14 @@ async function change(
   const path = given.value("xpath");
   if (kind === "replace" && xml.name === "cib" && (path === null || /^\/\/?cib$/.test(path))) {
     const operation: CibOperation = { kind, section: "all", xml: input.text, force };
-    return send(operation, context, input.name);
+    return send(operation, context, { name: input.name });
   }
   if (kind === "modify" && hasIncrement(xml))
     return increment(given, context, { xml, name: input.name });
   const root = await queryRoot(context);
   const target = targetOf(given, root);
   const operation = operationOf(kind, { given, root, target, xml, text: input.text });
-  return send(operation, context, input.name);
+  return send(operation, context, { name: input.name });
 }
 
 function increment(

@@ -158,10 +158,13 @@ async function commit(context: ToolContext, shadow: Shadow): Promise<number> {
   const document = withSection(withSection(root, configurationOf(wanted)), makeElement("status"));
   const xml = serializeXml(document);
   const operation = { kind: "replace", section: "all", xml, force: false } as const;
-  await client.cibApply(operation, cli.environment.user);
+  // A copy of the cluster's CIB lacks a property only if the user has removed it
+  const { warnings = [] } = await client.cibApply(operation, cli.environment.user, {
+    exact: !isNew,
+  });
   // The cluster has accepted the configuration, so it is valid
   const change = { before: root, after: withSection(root, configurationOf(wanted)) };
-  writeWarnings(cli, conflictWarnings(change, cli.environment.wallMs()));
+  writeWarnings(cli, [...warnings, ...conflictWarnings(change, cli.environment.wallMs())]);
   await write(context, shadow, (await fetchCib(client, { latest: true })).root);
   cli.print("Now unset the CIB_shadow variable:\n  unset CIB_shadow");
   return EXIT.ok;
