@@ -32,7 +32,6 @@ beforeAll(async () => {
   cluster = await startTestCluster({
     nodes: 3,
     groups: 1,
-    properties: { "cluster-name": "shop" },
   });
   await hideAgentUser();
   const { hostAddress, dir } = cluster.layout;
@@ -141,8 +140,8 @@ test.skipIf(samples === null)("all three agents report a lost node exactly once"
   const subjects = (): readonly string[] =>
     mail.mails().map(({ headers }) => headers["subject"] ?? "");
   await cluster.until("both mails", async () => subjects().length >= 2, STEP_TIMEOUT_MS);
-  expect(subjects()[0]).toMatch(/^\d\d:\d\d:\d\d\.\d{6} shop: Node 'node3' is now 'lost'$/);
-  expect(subjects()[1]).toMatch(/ shop: Fencing Operation \w+ of node3 /);
+  expect(subjects()[0]).toMatch(/^\d\d:\d\d:\d\d\.\d{6} test: Node 'node3' is now 'lost'$/);
+  expect(subjects()[1]).toMatch(/ test: Fencing Operation \w+ of node3 /);
   const [first] = mail.mails();
   expect(first).toMatchObject({ from: "donotreply@example.com", to: ["admin@example.com"] });
   expect(first?.text).toContain("CRM_alert_kind=node");

@@ -117,7 +117,9 @@ async function start(): Promise<void> {
 
 /** Reads the CIB and rewrites its addresses: .1 to .4 are servers, .10 to .13 are BMCs. */
 function readDocument({ virtualAddresses }: Layout): string {
-  return readFileSync(DOCUMENT, "utf8").replace(/192\.168\.0\.(\d+)/g, (_, last: string) => {
+  const tolerance = '<nvpair id="no-tolerance" name="pause-tolerance" value="0"/>';
+  const text = readFileSync(DOCUMENT, "utf8").replace("</cluster_property_set>", `${tolerance}$&`);
+  return text.replace(/192\.168\.0\.(\d+)/g, (_, last: string) => {
     const number = Number(last);
     return number < 10 ? virtualAddresses[number - 1]! : bmcAddress(number - 10);
   });

@@ -1,6 +1,7 @@
 /** Tests how administrators and operators use `pause-tolerance` and `quorate node expect-pause`. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { recommendedPauseTolerance } from "@quorate/health";
 import { detectPlatform } from "@quorate/machine";
 import { type RunResult, runProcess } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -43,21 +44,17 @@ async function logIn(role: string): Promise<(line: string) => Promise<RunResult>
   return run;
 }
 
-test("status and preflight recommend the property until it is set, even to 0", async () => {
-  const isVirtual = (await detectPlatform(runProcess)).kind !== "hardware";
-  const advice = "property set pause-tolerance=";
-  const hasNote = async (): Promise<boolean> =>
-    ((await cluster.status("node1")).notes ?? []).some((note) => note.includes(advice));
-  await expect.poll(hasNote, WAIT).toBe(isVirtual);
-  const before = await quorate("preflight");
-  expect(/^NOTE +pauses/m.test(before.stdout)).toBe(isVirtual);
-  expect(await quorate("wait healthy")).toMatchObject({ code: 0 });
+test("the DC replaces a removed tolerance by that of its platform, but not one of 0", async () => {
+  const usual = recommendedPauseTolerance(await detectPlatform(runProcess));
+  const properties = async (): Promise<string> =>
+    (await cluster.client("node2").cibQuery("crm_config", { latest: true })).xml;
+  expect(await quorate("property set pause-tolerance=")).toMatchObject({ code: 0 });
+  await expect.poll(properties, WAIT).toContain(`name="pause-tolerance" value="${usual}"`);
 
-  expect(await quorate("property set pause-tolerance=0")).toMatchObject({ code: 0 });
-  await expect.poll(hasNote, WAIT).toBe(false);
-  const after = await quorate("preflight");
-  expect(after.stdout).not.toContain("NOTE");
-  expect(after.code).toBe(before.code);
+  expect(await quorate("property set pause-tolerance=0 cluster-name=")).toMatchObject({ code: 0 });
+  await expect.poll(properties, WAIT).toContain('name="cluster-name" value="test"');
+  expect(await properties()).toContain('name="pause-tolerance" value="0"');
+  expect((await quorate("preflight")).stdout).not.toContain("NOTE");
 });
 
 test("an invalid pause-tolerance is refused", async () => {

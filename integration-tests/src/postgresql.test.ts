@@ -207,7 +207,8 @@ function firstCib(address: string): string {
     return `<nvpair id="pdu-${at}" name="${name}" value="${value.join("=")}"/>`;
   });
   return `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration>
-    <crm_config><cluster_property_set id="o"><nvpair id="o-1" name="stonith-action" value="off"/></cluster_property_set></crm_config>
+    <crm_config><cluster_property_set id="o"><nvpair id="o-1" name="stonith-action" value="off"/>
+      <nvpair id="o-2" name="pause-tolerance" value="0"/></cluster_property_set></crm_config>
     <nodes/><resources><primitive id="pdu" class="stonith" type="apc-pdu-snmp">
       <instance_attributes id="pdu-i">${pairs.join("")}</instance_attributes>
     </primitive></resources><constraints/></configuration><status/></cib>`;

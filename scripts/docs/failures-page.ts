@@ -69,10 +69,7 @@ const SWITCHED_OFF: Readonly<Record<Expectation["mayBeOff"], string>> = {
 };
 
 const WAITS: Readonly<Record<Wait, readonly [symbol: string, meaning: string]>> = {
-  tolerance: [
-    "T",
-    "[`pause-tolerance`](../pauses.md), which `quorate init` sets to 3, 10 or 30 s, and which is 0 if unset",
-  ],
+  tolerance: ["T", "[`pause-tolerance`](../pauses.md), by default 3, 10 or 30 s"],
   restart: ["R", "the wait for a service that is restarting"],
   hold: [
     "H",

@@ -9,9 +9,10 @@ import { code, markdownTable } from "./markdown-table.ts";
 
 /** Facts about a running cluster that the short descriptions in the option lists leave out. */
 const NOTES: Readonly<Record<string, string>> = {
+  "cluster-name": "The DC sets it if it is unset",
   "concurrent-fencing": "In a simulation, the default is `false`",
   "no-quorum-policy": "See [Without quorum](../failures.md#without-quorum)",
-  "pause-tolerance": "`quorate init` [sets it](../pauses.md#set-the-tolerance)",
+  "pause-tolerance": "The DC [sets it](../pauses.md#set-the-tolerance)",
   "placement-strategy":
     "Among nodes of equal score, `balanced` takes the one with the most free capacity, and then the one with the fewest resources",
   "stonith-watchdog-timeout": "-1 derives the time from the [watchdog](../fencing.md#watchdog)",

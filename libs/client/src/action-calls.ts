@@ -62,6 +62,8 @@ export interface PerformRequest {
   readonly refuses?: "mistakes" | "rejected" | "nothing" | "unchecked";
   /** Refuses a change that certainly gives two resources one disk, as `mistakes` does anyway. */
   readonly refusesDoubleMounts?: boolean;
+  /** Refuses a standby or ban that leaves a running service no node, as `mistakes` does anyway. */
+  readonly refusesOutages?: boolean;
   readonly dryRun?: boolean;
   readonly by: string;
 }

@@ -133,7 +133,7 @@ const cib: CibServiceServer = {
   },
   apply: (call, answer) => {
     seen.push({ operation: cibOperationFromProto(call.request.operation), by: call.request.by });
-    answer(null, { version: { adminEpoch: 1, epoch: 3, numUpdates: 0 } });
+    answer(null, { version: { adminEpoch: 1, epoch: 3, numUpdates: 0 }, warnings: [] });
   },
   verify: (_, answer) =>
     answer(null, {

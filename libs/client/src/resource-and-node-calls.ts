@@ -66,6 +66,8 @@ export interface MoveRequest {
   readonly resource: ResourceId;
   readonly node?: NodeName;
   readonly lifetimeMs?: number | null;
+  /** Accepts that a running service is left without a node. Otherwise that is QUORATE_UNSAFE. */
+  readonly force?: boolean;
   readonly by: string;
 }
 
@@ -78,14 +80,16 @@ export interface EnableRequest {
 export interface StandbyRequest {
   readonly node: NodeName;
   readonly standby: boolean;
+  /** Accepts that a running service is left without a node. Otherwise that is QUORATE_UNSAFE. */
+  readonly force?: boolean;
   readonly by: string;
 }
 
 export function operateCalls(client: OperateServiceClient, limits: CallLimits): OperateCalls {
   return {
-    async moveResource({ resource, node = null, lifetimeMs, by }) {
+    async moveResource({ resource, node = null, lifetimeMs, ...rest }) {
       const lifetime = lifetimeMs === undefined ? null : (lifetimeMs ?? 0);
-      const request = { resource, node, lifetimeMs: lifetime, by };
+      const request = { resource, node, lifetimeMs: lifetime, ...rest };
       const { version, endMs, warnings } = await unaryCall(
         client,
         "moveResource",

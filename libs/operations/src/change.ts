@@ -18,6 +18,8 @@ export interface ChangeRequest {
    * Refuses a change that certainly gives a disk or address two owners, as `mistakes` does anyway.
    */
   readonly refusesDoubleMounts?: boolean;
+  /** Refuses a standby or ban that leaves a running service no node, as `mistakes` does anyway. */
+  readonly refusesOutages?: boolean;
   readonly dryRun: boolean;
 }
 
@@ -62,6 +64,8 @@ export interface ChangeHost {
   fencingWarnings(root: XmlElement): readonly Issue[];
   /** Finds the disks and addresses that two resources newly share. It takes whole, valid CIBs. */
   conflicts(change: DocumentPair): readonly { message: string; isCertain: boolean }[];
+  /** Describes the running services that would have no node. `nodes` are the withdrawn ones. */
+  outages?(change: Prepared, nodes: readonly string[]): Promise<readonly string[]>;
   /** Returns the problems that the plan introduces. Fails if the user may not make the change. */
   review(before: XmlElement, plan: Plan, dryRun: boolean): Promise<readonly Finding[]>;
   /** Runs `planApplication` in a thread, because a file may be large. Only a node has this. */

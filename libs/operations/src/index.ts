@@ -107,6 +107,7 @@ export {
 export type { Replacement } from "./apply-rules.ts";
 export type { KeptState } from "./keep-state.ts";
 export { keepLiveState, overwrittenState, someOf } from "./keep-state.ts";
+export { requireNoOutages, withdrawnNodes } from "./refuse-outages.ts";
 export { overriddenWrites } from "./overridden-writes.ts";
 export { defaultProperty, propertyRows, storedProperty } from "./list-properties.ts";
 export type { PropertyRow } from "./list-properties.ts";

@@ -60,9 +60,11 @@ export async function performChange(request: ChangeRequest, host: ChangeHost): P
     return { ...tried, stops, sparesUsers: sparesUsers(request.intents) };
   }
   await awaitRenameable(request.intents, { ...host, live });
+  // Two standbys at the same time must not each count on the other's node
+  const isOnTop = request.refusesOutages === true || request.intents.some(isConditional);
   const done = await (mayDelete(request)
     ? deleteAndWait(request, { ...host, live })
-    : performAtOnce(request, request.intents.some(isConditional) ? conditionalHost(host) : host));
+    : performAtOnce(request, isOnTop ? conditionalHost(host) : host));
   const { issues } = withSuccessorWarnings(done, host);
   return { ...done, issues: [...issues, ...(await awaitMaintenance(request.intents, host))] };
 }

@@ -18,6 +18,7 @@ import type { ChangeHost, ChangeRequest, Performed, Prepared } from "./change.ts
 import { prepareChecked, prepareUnchecked } from "./check-change.ts";
 import { sparesUsers } from "./ordered-deletion.ts";
 import { type Plan, replacementBy } from "./plan.ts";
+import { refuseOutages } from "./refuse-outages.ts";
 
 /** The report that the command prints about a change. A node sends it as JSON. */
 export interface ChangeDetails extends Pick<Plan, "pairs" | "moves" | "cleared"> {
@@ -36,14 +37,22 @@ export async function performAtOnce(
   host: ChangeHost,
   beforeStoring?: (prepared: Prepared) => Promise<void>,
 ): Promise<Performed> {
+  const withoutOutages = async (prepared: Prepared): Promise<Prepared> => {
+    await refuseOutages(prepared, request, host);
+    return prepared;
+  };
   let last: Prepared | null = null;
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
     const before = await host.read(attempt);
     try {
       if (request.intents.some(({ kind }) => kind === "apply") && host.planApplication)
         last = preparedFrom(before, await host.planApplication(before, request));
-      else if (request.refuses === "unchecked") last = prepareUnchecked(before, request, host);
-      else last = carriedOver(last, before) ?? (await prepareChecked(before, request, host));
+      else if (request.refuses === "unchecked")
+        last = await withoutOutages(prepareUnchecked(before, request, host));
+      else
+        last =
+          carriedOver(last, before) ??
+          (await withoutOutages(await prepareChecked(before, request, host)));
       await beforeStoring?.(last);
       const version = request.dryRun
         ? null

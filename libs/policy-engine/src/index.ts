@@ -208,6 +208,7 @@ export { explainWithHolds } from "./explain/explain-with-holds.ts";
 export { acceptanceRefusal, diskQuestion, planDiskAcceptance } from "./preview/disk-acceptance.ts";
 export type { DiskAcceptance } from "./preview/disk-acceptance.ts";
 export { requiredUuids } from "./resource-state/required-uuids.ts";
+export { changeOutages } from "./preview/change-outages.ts";
 export { leaveHolds } from "./preview/leave-holds.ts";
 export { knownHolds, plannedHolds } from "./problems/reported-holds.ts";
 export { Housekeeping } from "./io/housekeeping.ts";

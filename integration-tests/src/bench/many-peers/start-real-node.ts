@@ -40,6 +40,7 @@ const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacem
   <configuration>
     <crm_config><cluster_property_set id="options">
       <nvpair id="fencing" name="stonith-enabled" value="false"/>
+      <nvpair id="tolerance" name="pause-tolerance" value="0"/>
     </cluster_property_set></crm_config>
     <nodes/><resources/><constraints/>
   </configuration>

@@ -67,9 +67,11 @@ export function secureFiles(site: string): WriteFiles {
   };
 }
 
+/** Unless the site sets a tolerance, a silent node is lost at once on every platform. */
 async function makeCib(machine: SystemdMachine, site: string): Promise<void> {
   write(machine, "root/site.crm", site);
   await machine.must(`quorate crm cibadmin --empty > ${CIB}
+    quorate configure --file ${CIB} property pause-tolerance=0
     quorate configure --file ${CIB} load update /root/site.crm`);
 }
 

@@ -111,6 +111,7 @@ const rule = (test: string, { id = "l", rsc = "web", more = 'score="-INFINITY"' 
   `<rsc_location id="${id}" rsc="${rsc}"><rule id="r" ${more}>${test}</rule></rsc_location>`;
 const NO_PING = '<expression id="e" attribute="pingd" operation="not_defined"/>';
 const ELSEWHERE = '<expression id="e" attribute="#uname" operation="ne" value="n9"/>';
+const SINCE = '<date_expression id="e" operation="gt" start="2020-01-01"/>';
 const OF_ROLE = { rsc: "c", more: 'score="-INFINITY" role="Promoted"' };
 const WEB = { resources: primitive("web") };
 const PAIR = {
@@ -231,11 +232,49 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     want: [],
   },
   {
-    name: "intended: banned from all nodes",
+    name: "it is banned from all nodes",
     given: {
       resources: primitive("web"),
       constraints: ban("a", "web", "n1") + ban("b", "web", "n2"),
     },
+    want: [STOPPED],
+  },
+  {
+    name: "a forgotten ban and a standby leave it no node",
+    given: { ...WEB, nodes: "n1 n2!", constraints: ban("cli-ban-web-on-n1", "web", "n1") },
+    want: [expect.stringMatching(/^critical resource-stopped: web .*cli-ban-web-on-n1/)],
+  },
+  {
+    name: "one node is in standby, and the ban of the other will expire",
+    given: { ...WEB, nodes: "n1 n2!", constraints: rule(SINCE, { id: "cli-ban-web-on-n1" }) },
+    want: [STOPPED],
+  },
+  {
+    name: "intended: it expects no failover, and its only node is in standby",
+    given: {
+      nodes: "n1 n2!",
+      resources: primitive("web", { "expect-failover": "false" }),
+      constraints: ban("a", "web", "n1"),
+    },
+    want: [],
+  },
+  {
+    name: "intended: its ticket is not granted",
+    given: { ...WEB, constraints: '<rsc_ticket id="k" rsc="web" ticket="site"/>' },
+    want: [],
+  },
+  {
+    name: "intended: a date rule admits it nowhere in an opt-in cluster",
+    given: {
+      ...WEB,
+      options: option("symmetric-cluster", "false"),
+      constraints: rule(SINCE.replace("2020", "2030"), { more: 'score="1"' }),
+    },
+    want: [],
+  },
+  {
+    name: "intended: a date rule bans the promotion",
+    given: { ...PAIR, constraints: rule(SINCE, OF_ROLE) },
     want: [],
   },
   {
@@ -404,9 +443,9 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     want: [expect.stringMatching(/^critical resource-unpromoted: .*drbd-fence/)],
   },
   {
-    name: "intended: an administrator bans the promotion",
+    name: "an administrator bans the promotion everywhere",
     given: { ...PAIR, constraints: rule(ELSEWHERE, OF_ROLE) },
-    want: [],
+    want: [UNPROMOTED],
   },
   {
     name: "intended: a date rule",
@@ -427,9 +466,9 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     want: [STOPPED],
   },
   {
-    name: "intended: the only node with the configured attribute of its rule is in standby",
+    name: "the only node with the configured attribute of its rule is in standby",
     given: { ...WEB, nodes: "n1! n2", constraints: rule(NO_PING.replace("pingd", "standby")) },
-    want: [],
+    want: [STOPPED],
   },
   {
     name: "a preference against a standby does not hide its negative score",
@@ -491,14 +530,14 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     want: [UNPROMOTED],
   },
   {
-    name: "intended: the primary's node is in standby, and the other copy is never promoted",
+    name: "the primary's node is in standby, and the other copy is never promoted",
     given: { ...PAIR, nodes: "n1! n2", constraints: REPORTS_ONLY },
-    want: [],
+    want: [UNPROMOTED],
   },
   {
-    name: "intended: the promotion is banned on a lost node too",
+    name: "the promotion is banned on a lost node too",
     given: { ...PAIR, nodes: "n1 n2 n3-", constraints: rule(ELSEWHERE, OF_ROLE) },
-    want: [],
+    want: [UNPROMOTED],
   },
   {
     name: "an unmanaged resource that has stopped does not excuse its dependent",

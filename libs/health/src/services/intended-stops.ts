@@ -1,7 +1,8 @@
 /**
  * Decides whether the administrator's requests would keep a resource down with no fault present.
  * A rule on a node attribute, a node's health and the ban of DRBD's handler react to faults. To
- * unmanage a resource stops nothing, so it is no such request either.
+ * unmanage a resource stops nothing, so it is no such request either. Bans and the standby of some
+ * nodes only say where a service may run: if they leave it no node, one was probably forgotten.
  */
 import { PREFER_TAG, type XmlElement, isTrue, parseScore, readMeta } from "@quorate/cib";
 import { isSameNode } from "@quorate/core";
@@ -20,7 +21,13 @@ import {
   promotionOf,
   wholeOf,
 } from "@quorate/scheduler";
-import { isPlain, locationNamed, locationsFor, measuredAttributes } from "./location-rules.ts";
+import {
+  isPlain,
+  isSchedule,
+  locationNamed,
+  locationsFor,
+  measuredAttributes,
+} from "./location-rules.ts";
 
 /** Returns the resource and all that enclose it. */
 export function lineageOf(resource: Resource): readonly Resource[] {
@@ -35,6 +42,35 @@ export function isStopIntended(cluster: Cluster, leaf: Resource): boolean {
   const { stopAllResources, isClusterStopping = false } = cluster.options;
   if (stopAllResources || isClusterStopping || cluster.locks.has(leaf)) return true;
   if (lineageOf(leaf).some((one) => hasTargetRole(one, "Stopped"))) return true;
+  const members = cluster.nodes.filter(({ kind }) => kind === "member");
+  if (members.every(isStandbyRequested) || members.every(({ maintenance }) => maintenance))
+    return true;
+  if (isSuspended(cluster, leaf)) return true;
+  const isSurplus = cluster.nodes.some((node) => isFull(leaf, node));
+  return (isSurplus || mayLackNode(leaf)) && hasNoNodeByRequest(cluster, leaf);
+}
+
+/** True if a ticket or a schedule says that the resource must not run now. */
+function isSuspended(cluster: Cluster, leaf: Resource): boolean {
+  const nodes = cluster.nodes.filter(({ kind }) => kind !== "ping");
+  if (!nodes.every((node) => isExcluded(cluster, leaf, node))) return false;
+  const bans = nodes.flatMap((node) => bansOn(leaf, node));
+  if (bans.some(({ source }) => source === "ticket")) return true;
+  const isAdmitted = nodes.some(({ index }) => leaf.scores.has(index));
+  const deciding = isAdmitted
+    ? bans.flatMap(({ id }) => locationNamed(cluster, id) ?? [])
+    : locationsOf(cluster, leaf);
+  return deciding.some((one) => isSchedule(cluster, one));
+}
+
+/** A fence device serves no client, and `expect-failover=false` allows a stop with the node. */
+function mayLackNode(leaf: Resource): boolean {
+  const expected = wholeOf(leaf).meta.get("expect-failover");
+  return isFenceDevice(leaf) || !readMeta("expect-failover", expected);
+}
+
+/** True if bans, standby and maintenance would leave no node, even if all nodes were healthy. */
+function hasNoNodeByRequest(cluster: Cluster, leaf: Resource): boolean {
   const allowed = cluster.nodes.filter(
     (node) => node.kind !== "ping" && !isExcluded(cluster, leaf, node) && !isFull(leaf, node),
   );
@@ -50,6 +86,12 @@ export function isNoPrimaryIntended(cluster: Cluster, instances: readonly Resour
   const clone = cloneOf(first)!;
   if (clone.clone!.promotedMax === 0 || cluster.promotionTickets.has(clone)) return true;
   if (lineageOf(first).some((one) => hasTargetRole(one, "Unpromoted"))) return true;
+  const isScheduled = cluster.locations.some(({ id, role, resource, scores }) => {
+    const isBan = role === "Promoted" && scores.some(({ score }) => score <= -INFINITY);
+    const constraint = isBan && wholeOf(resource) === wholeOf(first) && locationNamed(cluster, id);
+    return constraint && isSchedule(cluster, constraint);
+  });
+  if (!isScheduled && !mayLackNode(first)) return false;
   const idle = instances.find(({ assigned }) => assigned === null);
   const isRequested = (node: Node): boolean => {
     const own = instances.find(({ assigned }) => assigned === node);
@@ -116,13 +158,15 @@ function isFixed(cluster: Cluster, id: string): boolean {
 
 /** A fence device serves no client, so it may wait for a node that was shut down on purpose. */
 function isWithdrawn(leaf: Resource, node: Node): boolean {
-  const { standby, standbyOnFail, pending, attributes, rolling, maintenance, shutdown } = node;
+  return isStandbyRequested(node) || node.maintenance || (node.shutdown && isFenceDevice(leaf));
+}
+
+function isStandbyRequested(node: Node): boolean {
+  const { standby, standbyOnFail, pending, attributes, rolling } = node;
   // The scheduler treats every joining node as in standby
   const isRequested =
     !pending || isTrue(attributes.get("standby") ?? null) || rolling?.isDrained === true;
-  return (
-    (standby && isRequested && !standbyOnFail) || maintenance || (shutdown && isFenceDevice(leaf))
-  );
+  return standby && isRequested && !standbyOnFail;
 }
 
 /** True if `clone-node-max` leaves no room on the node for this instance of a unique clone. */

@@ -35,6 +35,15 @@ export function isPlain(cluster: Cluster, element: XmlElement): boolean {
     : parts.every((one) => isPlain(cluster, one));
 }
 
+/** True for a constraint that applies at set times. The lifetime of a move is no schedule. */
+export function isSchedule(cluster: Cluster, constraint: XmlElement): boolean {
+  const isTimed = (element: XmlElement): boolean => {
+    const { name, children: parts } = cluster.ids.resolve(element) ?? element;
+    return name === "date_expression" || parts.some(isTimed);
+  };
+  return !(constraint.attributes["id"] ?? "").startsWith("cli-") && isTimed(constraint);
+}
+
 /** Returns the node attributes that a constraint reads, except configured ones such as a site. */
 export function measuredAttributes(cluster: Cluster, element: XmlElement): readonly string[] {
   const fixed = fixedAttributes(cluster.root);

@@ -70,8 +70,7 @@ export class LossSimulator {
       ...lacksThatApply(drilledLacks(input.drills, before), before, () => true),
       ...lacksThatApply(attachmentLacks(cib, online, nowMs), before, () => true),
     ];
-    const isExpected = (id: ResourceId): boolean => isOn(cib, id, "expect-failover");
-    this.down = downObstacles({ cib, nowMs, decision, placements: before, isExpected });
+    this.down = downObstacles({ cib, nowMs, decision });
     this.moveEvidence = new MoveEvidence(input);
     const isScoped =
       (input.only ?? online).length >= SCOPED_LOSSES_MIN && assumptionsOf(cib).length === 0;

@@ -66,21 +66,28 @@ export function simulateLoss(start: Cib, nowMs: number, loss: Loss): LossOutcome
   // The cluster places the resources before it fences, and the order of placement depends on that
   const { plans, last } = settle(loss.canBeFenced ? lost : cib, nowMs);
   const moves: Move[] = [];
-  const outages: Outage[] = [];
   const placements = placementsOf(last, loss.nodes);
   for (const [resource, is] of placements) {
     const was = loss.before.get(resource);
     if (was === undefined) continue;
-    const primitives = [...was.primitives.keys()].filter((id) => !is.primitives.has(id));
-    const isUnpromoted = was.promotedOn.length > 0 && is.promotedOn.length === 0;
-    if (primitives.length > 0 || isUnpromoted) outages.push({ resource, primitives });
     const promoted = is.promotedOn.filter((node) => !was.promotedOn.includes(node));
     const oldNodes = nodesOf(was);
     const to =
       promoted.length > 0 ? promoted : [...nodesOf(is)].filter((node) => !oldNodes.has(node));
     if (to.length > 0) moves.push({ resource, to, isPromotion: promoted.length > 0 });
   }
+  const outages = outagesBetween(loss.before, placements);
   return { moves, outages, placements, graphs: plans.map(({ graph }) => graph), cib };
+}
+
+export function outagesBetween(before: Placements, after: Placements): readonly Outage[] {
+  return [...after].flatMap(([resource, is]) => {
+    const was = before.get(resource);
+    if (was === undefined) return [];
+    const primitives = [...was.primitives.keys()].filter((id) => !is.primitives.has(id));
+    const isUnpromoted = was.promotedOn.length > 0 && is.promotedOn.length === 0;
+    return primitives.length > 0 || isUnpromoted ? { resource, primitives } : [];
+  });
 }
 
 export interface OutageCause {

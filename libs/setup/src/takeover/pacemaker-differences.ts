@@ -159,6 +159,14 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
   { id: "possible-copy", text: "a failed probe on a spare node does not stop the running copy" },
   { id: "rejected-definition", text: "a failed stop of what never ran blocks, and fences no node" },
   { id: "new-nodes", text: "no change of the CIB adds a node" },
+  {
+    id: "kept-properties",
+    text: "a replacement of the CIB keeps the protected properties that it lacks",
+  },
+  {
+    id: "last-node",
+    text: "a standby or ban that leaves a service no node gives a warning, and then an alarm",
+  },
   { id: "stopped-node", text: "the end of maintenance does not get a stopped node fenced" },
   {
     id: "former-order",

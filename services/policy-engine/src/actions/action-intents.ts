@@ -27,7 +27,9 @@ export function requestOf(action: ActionFields, nowMs: number): Omit<ChangeReque
   const ifChecked = action.force ? "nothing" : "mistakes";
   const refuses = CHECKED_KINDS.has(action.kind) ? ifChecked : "unchecked";
   const refusesDoubleMounts = action.kind === "enable" && !action.force;
-  return { intents: intentsOf(action, nowMs), refuses, refusesDoubleMounts };
+  const isBan = action.kind === "ban" || (action.kind === "move" && !action.node);
+  const refusesOutages = (isBan || action.kind === "standby") && !action.force;
+  return { intents: intentsOf(action, nowMs), refuses, refusesDoubleMounts, refusesOutages };
 }
 
 /** @throws QuorateError QUORATE_USAGE */

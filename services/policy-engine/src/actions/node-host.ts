@@ -1,6 +1,6 @@
 /** Lets `performChange` read, validate and store on this node, with the rights of one caller. */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Caller, isRestricted, readableCib, seesSecrets } from "@quorate/access";
+import { type Caller, isRestricted, mayReadAll, readableCib, seesSecrets } from "@quorate/access";
 import {
   type Advice,
   type Cib,
@@ -24,7 +24,11 @@ import {
   changeConflicts,
 } from "@quorate/health";
 import type { ChangeHost, LiveCluster } from "@quorate/operations";
-import { type PlannedChange, withoutPrivateAttributes } from "@quorate/policy-engine";
+import {
+  type PlannedChange,
+  editableInput,
+  withoutPrivateAttributes,
+} from "@quorate/policy-engine";
 import type { QuorateConfig } from "@quorate/runtime";
 import { type ClusterState, readState } from "@quorate/scheduler";
 import { fencingWarnings } from "@quorate/fencing-gateway";
@@ -144,6 +148,14 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
     },
     fencingWarnings: (root) => fencingWarnings(root, undefined, witnesses()),
     conflicts: (change) => changeConflicts(change, clock.wallMs()),
+    async outages({ changes, transient }, nodes) {
+      await authorize({ changes, transient });
+      const job = { changes, transient, nodes };
+      const texts = await reviewer.run("outages", editableInput(replica), job);
+      // The texts name resources and constraints
+      if (texts.length === 0 || mayReadAll(replica.cib, caller)) return texts;
+      return ["a running service would have no node"];
+    },
     async review(before, plan, dryRun) {
       if (plan.changes.length === 0) return [];
       // Agents run with the new parameters, so the caller must be allowed to set them

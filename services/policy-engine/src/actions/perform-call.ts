@@ -38,7 +38,8 @@ export async function perform(
   let done: Performed;
   try {
     const refusesDoubleMounts = request.refusesDoubleMounts === true;
-    const change = { intents, refuses, refusesDoubleMounts, dryRun };
+    const refusesOutages = request.refusesOutages === true;
+    const change = { intents, refuses, refusesDoubleMounts, refusesOutages, dryRun };
     done = await performChange(change, dryRun ? { ...host, ...local } : host);
   } catch (error) {
     throw error instanceof ChangeRefused ? error.toRemote() : error;

@@ -17,6 +17,7 @@ import {
   type ReadinessInput,
   activeResources,
   budgetOf,
+  changeOutages,
   evaluateLoss,
   evaluateReadiness,
   predictEffect,
@@ -83,6 +84,10 @@ export interface ReviewJob {
   readonly witnesses: readonly string[];
 }
 
+export interface OutagesJob extends Pick<PlannedChange, "changes" | "transient"> {
+  readonly nodes: readonly string[];
+}
+
 export interface Jobs {
   survey(cib: Cib, nowMs: number, input: null): ClusterSurvey;
   sharedNodes(cib: Cib, nowMs: number, input: null): ReturnType<typeof sharedNodeFindings>;
@@ -96,6 +101,7 @@ export interface Jobs {
   ): Promise<OrQuestion<ApplicationAnswer>>;
   patch(cib: Cib, nowMs: number, input: PatchJob): AuthorizedChange | null;
   effect(cib: Cib, nowMs: number, input: PlannedChange): ChangeEffect | null;
+  outages(cib: Cib, nowMs: number, input: OutagesJob): readonly string[];
   predict(cib: Cib, nowMs: number, input: PredictionJob): Prediction;
   readiness(cib: Cib, nowMs: number, input: ReadinessJob): Readiness;
   budget(
@@ -135,6 +141,11 @@ export const JOBS: Jobs = {
   },
   patch: (cib, _nowMs, job) => patchOfOperation(cib, job),
   effect: (cib, nowMs, change) => predictEffect(withAssumedDigests(cib, nowMs), nowMs, change),
+  outages(cib, nowMs, { changes, ...job }) {
+    // Storing the change finds out whether it is stale
+    const forced = changes.map((one) => (one.kind === "replace" ? { ...one, force: true } : one));
+    return changeOutages(cib, nowMs, { ...job, after: forced.reduce(changedCib, cib) });
+  },
   predict: (cib, nowMs, job) => predictAction(withAssumedDigests(cib, nowMs), nowMs, job),
   readiness(cib, nowMs, { checks, requiredUuids = new Map(), lose = [], ...input }) {
     const nodes = checks.map(({ name: node, facts, aheadMs }) => {

@@ -3,9 +3,11 @@ import type { Caller } from "@quorate/access";
 import { type Cib, applyOperation, movesInForce, parseCib, serializeXml } from "@quorate/cib";
 import { LOWEST_LEVEL } from "@quorate/core";
 import type { Engine, RequestCommand } from "@quorate/policy-engine";
+import { type Replica, createReplica } from "@quorate/replica";
 import { silentLogger } from "@quorate/runtime";
 import { injectOperation } from "@quorate/scheduler";
 import { beforeEach, expect, test } from "vitest";
+import { JOBS } from "../analysis/analysis-jobs.ts";
 import { createOperateService } from "./resource-and-node-commands.ts";
 
 const NOW = Date.UTC(2026, 5, 1);
@@ -21,7 +23,7 @@ const TEXT = `<cib admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"><co
   <constraints/><acls>${ROLES.join("")}</acls></configuration>
   <status><node_state id="1" uname="n1" ${STATE}/><node_state id="2" uname="n2" ${STATE}/></status></cib>`;
 
-let replica: { cib: Cib; featureLevel: number; lastChange: object; nodes: Map<string, object> };
+let replica: Replica;
 let attributes: RequestCommand[];
 let caller: Caller;
 
@@ -31,11 +33,8 @@ beforeEach(() => {
   const runs = { resource: "web", task: "start", intervalMs: 0, node: "n1", rc: 0 };
   const injected = injectOperation(parsed.value.cib, runs, NOW);
   if (!injected.ok) throw new Error("not injected");
-  const nodes = new Map([
-    ["n1", {}],
-    ["n2", {}],
-  ]);
-  replica = { cib: injected.value.cib, featureLevel: LOWEST_LEVEL, lastChange: { atMs: 0 }, nodes };
+  replica = createReplica(["n1", "n2"], injected.value.cib);
+  replica.featureLevel = LOWEST_LEVEL;
   attributes = [];
   caller = { kind: "local" };
 });
@@ -58,6 +57,7 @@ function ask(name: Name, request: object): Promise<unknown> {
     witnesses: () => [],
     engine: { replica } as object as Engine,
     requests: { submit, ask: () => Promise.resolve(null as never) },
+    reviewer: { run: async (job: "outages", cib: Cib, input: never) => JOBS[job](cib, NOW, input) },
     disk: { demandRoom: () => undefined },
     callerOf: () => caller,
     clock: { nowMs: () => 0, wallMs: () => NOW },

@@ -28,7 +28,7 @@ export function createOperateService(parts: HostParts): {
   const { engine, clock, log } = parts;
 
   async function perform(action: ActionFields, by: string, call: object): Promise<Performed> {
-    const { intents, refuses } = requestOf(action, clock.wallMs());
+    const { intents, refuses, refusesOutages = false } = requestOf(action, clock.wallMs());
     const host = nodeHost(parts, call, by);
     if (refuses !== "unchecked")
       return performChange({ intents, refuses: "rejected", dryRun: false }, host);
@@ -40,7 +40,7 @@ export function createOperateService(parts: HostParts): {
         // These calls have always accepted a tag of any size
         factsOf: (cib) => ({ ...host.factsOf(cib), visitsMax: Infinity }),
       };
-      return await performChange({ intents, refuses, dryRun: false }, unfiltered);
+      return await performChange({ intents, refuses, refusesOutages, dryRun: false }, unfiltered);
     } catch (error) {
       if (!(error instanceof UnknownName)) throw error;
       throw new QuorateError(error.code, error.withoutHint);

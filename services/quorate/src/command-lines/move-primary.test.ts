@@ -58,7 +58,8 @@ test("the API and the console warn", async () => {
 test("a move away from the only good copy is refused, or warns", async () => {
   await setScores({ elm: "-1" });
   expect([(await cluster.run("resource move dbs")).code, pins()]).toEqual([1, []]);
-  expect((await cluster.run("resource move dbs --keep")).text).toContain("allows no copy");
+  expect([(await cluster.run("resource move dbs --keep")).code, pins()]).toEqual([107, []]);
+  expect((await cluster.run("resource move dbs --keep --force")).text).toContain("allows no copy");
 });
 
 test("a switchover leaves no constraint once the scores have followed it", async () => {

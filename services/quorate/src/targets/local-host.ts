@@ -31,10 +31,13 @@ import { changeConflicts } from "@quorate/health";
 import { sleep } from "@quorate/runtime/timer";
 import type { Target } from "./cib-target.ts";
 import { fetchNodeEvidence } from "./node-evidence.ts";
+import { predictOutages } from "./outage-warnings.ts";
 import { hasNode } from "./planned-by-command.ts";
 import { isRunByAgent } from "./run-by-agent.ts";
 import { warnOfHolds } from "./hold-warnings.ts";
 import { environmentWith, witnessesAmong } from "./witnesses.ts";
+
+export type PlanOnCib = Plan & { readonly before: Cib };
 
 /** A plan lacks a property only if the user has asked to remove it. */
 const AS_PLANNED = { exact: true } as const;
@@ -59,6 +62,7 @@ export function localHost(
     advise: async (definitions) => (await askAgents(environment, definitions)).advice,
     fencingWarnings: (root) => fencingWarnings(root, undefined, witnesses),
     conflicts: (change) => changeConflicts(change, environment.wallMs()),
+    outages: (change) => predictOutages(cli, change.before, change),
     async review(before, { root: after, changes }, dryRun) {
       if (isLive) for (const { xml } of changes) requireLoadableSize(xml);
       const part = touchedPart({ before, after });
@@ -80,16 +84,18 @@ export function localHost(
  * Plans without validation, for a command that looks at the result before it changes anything.
  * @throws CommandFailure if an intent is refused
  */
-export function planIntents(cli: Cli, cib: Cib, intents: readonly Intent[]): Plan {
+export function planIntents(cli: Cli, cib: Cib, intents: readonly Intent[]): PlanOnCib {
   const planned = orRefusal(() => plan(edit(cib.root, intents, factsOf(cli, cib))));
-  if (planned.ok) return planned.value;
+  if (planned.ok) return { ...planned.value, before: cib };
   throw failureOf(planned.error);
 }
 
-export async function storePlan(cli: Cli, planned: Plan): Promise<void> {
-  await store(cli, await cli.client(), planned);
-  writeWarnings(cli, planned.warnings);
-  await warnOfHolds(cli, await cli.client());
+export async function storePlan(cli: Cli, planned: PlanOnCib): Promise<void> {
+  const client = await cli.client();
+  await store(cli, client, planned);
+  const outages = hasNode(client) ? await predictOutages(cli, planned.before, planned) : [];
+  writeWarnings(cli, [...planned.warnings, ...outages]);
+  await warnOfHolds(cli, client);
 }
 
 /**

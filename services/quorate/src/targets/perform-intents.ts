@@ -41,7 +41,7 @@ const REFUSALS: ReadonlySet<QuorateErrorCode> = new Set([
   "QUORATE_CIB_INVALID",
 ]);
 
-interface RoutineOptions extends Pick<ChangeRequest, "refusesDoubleMounts"> {
+interface RoutineOptions extends Pick<ChangeRequest, "refusesDoubleMounts" | "refusesOutages"> {
   /** Default: the cluster. */
   readonly target?: Target;
 }
@@ -50,10 +50,10 @@ interface RoutineOptions extends Pick<ChangeRequest, "refusesDoubleMounts"> {
 export async function performRoutine(
   cli: Cli,
   intents: readonly Intent[],
-  { target: given, refusesDoubleMounts = false }: RoutineOptions = {},
+  { target: given, ...refusals }: RoutineOptions = {},
 ): Promise<ChangeReport & { readonly holds: readonly Finding[] }> {
   const target = given ?? { client: await cli.client(), file: null };
-  const request = { intents, refuses: "unchecked", refusesDoubleMounts, dryRun: false } as const;
+  const request = { intents, refuses: "unchecked", ...refusals, dryRun: false } as const;
   const report = await perform(cli, target, request);
   for (const { message } of report.issues)
     cli.environment.writeError(`warning: ${visibleLine(message)}\n`);
@@ -97,6 +97,7 @@ async function askNode(
   } catch (error) {
     if (!isQuorateError(error)) throw error;
     const { code } = error;
+    if (code === "QUORATE_UNSAFE" && changeFailureOf(error) === "refused") throw failureOf(error);
     const isBeyond = code === "QUORATE_OVERLOADED" || changeFailureOf(error) === "beyond-node";
     if (isBeyond) return null;
     throw ChangeRefused.fromRemote(error) ?? (REFUSALS.has(code) ? failureOf(error) : error);

@@ -9,9 +9,11 @@ import {
   addChangeAction,
   pollUntil,
   parseSeconds,
+  writeWarnings,
 } from "@quorate/cli";
 import { type ClusterStatus, type NodeStatus, isWitness } from "@quorate/wire";
 import { type Command, Option } from "commander";
+import { outagesWithout } from "../../targets/outage-warnings.ts";
 import { awaitPeerFailover, awaitVoteHandover } from "./await-two-nodes.ts";
 import { awaitDisarmed, armedWarning } from "./await-watchdog-disarmed.ts";
 import { isRequested } from "./cluster.ts";
@@ -92,6 +94,8 @@ async function stop(cli: Cli, wanted: string | undefined, options: StopOptions):
     }
   }
   if (online && before.haveQuorum && !systemShutdown) await refuseIfHeld(cli, before, name);
+  if (online && before.haveQuorum && !systemShutdown && target.resourceCount > 0)
+    writeWarnings(cli, await outagesWithout(cli, name));
   const warning = isReachable(before, target) ? quorumWarning(before, name) : null;
   if (warning !== null) cli.environment.writeError(`warning: ${warning}\n`);
   if (isWitness(target)) return reportWitness(cli, target);

@@ -11,7 +11,7 @@ import { isQuorateError } from "@quorate/core";
 import { plural, textOfLines } from "@quorate/terminal";
 import type { NodeStatus } from "@quorate/wire";
 import { type Command, Option } from "commander";
-import { nodeIntent } from "@quorate/operations";
+import { nodeIntent, requireNoOutages } from "@quorate/operations";
 import type { Finding } from "@quorate/health";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
 import { twoNodesLeftAdvice } from "../bootstrap/two-nodes-advice.ts";
@@ -21,6 +21,7 @@ import { addLeaveCommands } from "./node-leave.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
 import { alignColumns } from "../../output/align-columns.ts";
 import { warnOfHolds } from "../../targets/hold-warnings.ts";
+import { outagesWithout } from "../../targets/outage-warnings.ts";
 import { standbyWarnings } from "../../targets/replicated-copies.ts";
 
 export function addNodeCommands(program: Command, cli: Cli): void {
@@ -32,7 +33,8 @@ export function addNodeCommands(program: Command, cli: Cli): void {
       new Option("--for-reboot <answer>", "end the standby when the node leaves or reboots")
         .choices(["yes", "no"])
         .default("no"),
-    );
+    )
+    .option("--force", "proceed even if a running service would have no node");
   addChange(cli, standbyCommand, standby);
   const onlineCommand = node.command("online <node>").description("take a node out of standby");
   addChange(cli, onlineCommand, online);
@@ -56,20 +58,27 @@ export function addNodeCommands(program: Command, cli: Cli): void {
 async function standby(
   cli: Cli,
   name: string,
-  { forReboot }: { readonly forReboot: "yes" | "no" },
+  { forReboot, force = false }: { readonly forReboot: "yes" | "no"; readonly force?: boolean },
 ): Promise<number> {
   const warnings = await standbyWarnings(await cli.client(), name);
+  const outages = force || forReboot === "yes" ? await outagesWithout(cli, name) : [];
+  if (!force) requireNoOutages(outages);
   let holds: readonly Finding[];
   if (forReboot === "yes") {
     const client = await cli.client();
     await client.setAttribute({ node: name, name: "standby", value: "on" });
     holds = await warnOfHolds(cli, client);
-  } else ({ holds } = await performRoutine(cli, [nodeIntent(name, "standby", "on")]));
-  writeWarnings(cli, warnings);
+  } else {
+    const intent = nodeIntent(name, "standby", "on");
+    ({ holds } = await performRoutine(cli, [intent], { refusesOutages: !force }));
+  }
+  writeWarnings(cli, [...warnings, ...outages]);
+  const orStop = outages.length > 0 ? " or stop" : "";
   const except = holds.some(({ node }) => node === name) ? ", except the held ones" : "";
   cli.print(
     `${name} is going into standby${forReboot === "yes" ? " until it reboots" : ""}: ` +
-      `its resources will move to other nodes${except}. To undo: quorate node online ${name}`,
+      `its resources will move to other nodes${orStop}${except}. ` +
+      `To undo: quorate node online ${name}`,
   );
   return EXIT.ok;
 }

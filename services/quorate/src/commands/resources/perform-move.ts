@@ -75,9 +75,14 @@ const UNFIT_ADVICE =
 const LATE_SCORE_NOTE = "A copy that has just started may have to wait for the next monitor";
 
 /** Implements `--keep`: sets the move constraint and returns without waiting for the move. */
-export async function moveAndKeep(cli: Cli, intent: MoveIntent): Promise<number> {
+export async function moveAndKeep(
+  cli: Cli,
+  intent: MoveIntent,
+  { force }: { readonly force: boolean },
+): Promise<number> {
   if (intent.kind === "move") await warnOfUnfitTarget(cli, await cli.client(), intent);
-  const request = (await performRoutine(cli, [intent])).moves[0]!;
+  const refusesOutages = !force && (intent.kind === "ban" || intent.node === null);
+  const request = (await performRoutine(cli, [intent], { refusesOutages })).moves[0]!;
   const move = { cli, client: await cli.client(), request };
   const { resource, node, kind, endMs } = request;
   const now = kind === "ban" ? `avoids ${node}` : `prefers ${node}`;

@@ -32,7 +32,7 @@ export function addMoveCommands(resource: Command, cli: Cli): void {
     .option("--promoted", "with --keep: move only the promoted instance of a promotable clone")
     .option(
       "--force",
-      "migrate to a node that fails its check, or promote a copy that is not current or is vetoed",
+      "accept a node that fails its check, a copy that is not current or is vetoed, or an outage",
     )
     .option("--wait <seconds>", "how long to wait; 0 returns at once", parseSeconds, WAIT_SECONDS)
     .option("--no-wait", "do not wait, and succeed even if the node cannot run the resource yet");
@@ -41,7 +41,8 @@ export function addMoveCommands(resource: Command, cli: Cli): void {
     .command("ban <resource> [node]")
     .description("keep a resource off NODE, or off its current node, until `clear`")
     .option("--lifetime <duration>", "end the ban after this time: 8h, PT8H")
-    .option("--promoted", "only keep it from being promoted there");
+    .option("--promoted", "only keep it from being promoted there")
+    .option("--force", "proceed even if a running service would have no node");
   addChange(cli, ban, banResource);
   const clear = resource
     .command("clear <resource>")
@@ -60,12 +61,16 @@ async function banResource(
   cli: Cli,
   resource: string,
   node: string | undefined,
-  { lifetime, promoted = false }: { readonly lifetime?: string; readonly promoted?: boolean },
+  {
+    lifetime,
+    promoted = false,
+    force = false,
+  }: Pick<MoveOptions, "lifetime" | "promoted" | "force">,
 ): Promise<number> {
   const endMs = lifetime === undefined ? null : endOf(cli, lifetime);
   const role = promoted ? "Promoted" : "Started";
   const intent = { kind: "ban", resource, node: node ?? null, endMs, role } as const;
-  return moveAndKeep(cli, intent);
+  return moveAndKeep(cli, intent, { force });
 }
 
 async function moveResource(
@@ -80,7 +85,7 @@ async function moveResource(
   const role = keep && node !== undefined && !promoted ? ({ role: "Started" } as const) : {};
   const intent = { kind: "move", resource: id, node: node ?? null, endMs, ...role } as const;
   return keep
-    ? moveAndKeep(cli, intent)
+    ? moveAndKeep(cli, intent, { force })
     : moveAndWait(cli, intent, { seconds: wait === false ? 0 : wait, force });
 }
 

@@ -5,6 +5,7 @@ import {
   configurationOf,
   equalElements,
   formatVersion,
+  makeCib,
   movesInForce,
   withSection,
 } from "@quorate/cib";
@@ -26,6 +27,7 @@ import type { Issue } from "@quorate/core";
 import { refuseIfForbidden, replaceCib } from "../../targets/local-host.ts";
 import { warnOfUnfitTarget } from "../../targets/move-targets.ts";
 import { fetchNodeEvidence } from "../../targets/node-evidence.ts";
+import { predictOutages } from "../../targets/outage-warnings.ts";
 import { perform } from "../../targets/perform-intents.ts";
 import type { Target } from "../../targets/cib-target.ts";
 import { twoNodeWarnings } from "../../commands/configuration/two-node-warnings.ts";
@@ -126,7 +128,9 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
     for (const text of changesBetween(before, root)) cli.printLine(`  * ${text}`);
     cli.print(`CIB version is now ${formatVersion(version)}`);
     const more = isLive && enablesTwoNode(before, root) ? await twoNodeWarnings(target.client) : [];
-    for (const text of more) say(`warning: ${text}`);
+    const change = { root, transient: [] };
+    const outages = isLive ? await predictOutages(cli, makeCib(before), change) : [];
+    for (const text of [...more, ...outages]) say(`warning: ${text}`);
     await warnOfHolds(cli, target.client);
     return plan;
   }

@@ -5,7 +5,7 @@
 import { HEARTBEAT_META_NAMES, makeElement } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib, writeWarnings } from "@quorate/cli";
 import { conflictWarnings } from "@quorate/health";
-import { Draft, type Plan, type SetKind, attributeValue, metaMistakes } from "@quorate/operations";
+import { Draft, type SetKind, attributeValue, metaMistakes } from "@quorate/operations";
 import { issueLine } from "@quorate/terminal";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import { wantsXml, writeAnswer, writeNames, writeResult } from "../output.ts";
@@ -13,7 +13,7 @@ import { pacemakerResult } from "../pacemaker-result.ts";
 import type { ToolContext } from "../tool.ts";
 import { configuredId, resourceId } from "./resolve-resource-and-node.ts";
 import { changeWarnings } from "../../../targets/check/change-warnings.ts";
-import { planIntents, storePlan } from "../../../targets/local-host.ts";
+import { type PlanOnCib, planIntents, storePlan } from "../../../targets/local-host.ts";
 
 interface Named {
   readonly kind: SetKind;
@@ -110,7 +110,7 @@ async function planChange(
   given: ResourceGiven,
   { cli }: ToolContext,
   { id, named, value }: Change,
-): Promise<{ readonly resource: string; readonly planned: Plan }> {
+): Promise<{ readonly resource: string; readonly planned: PlanOnCib }> {
   const cib = await fetchCib(await cli.client());
   const resource = configuredId(cib.root, id);
   const settings = new Map([[named.name, value]]);

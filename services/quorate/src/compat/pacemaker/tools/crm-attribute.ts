@@ -40,6 +40,7 @@ import {
   works,
 } from "../tool.ts";
 import { planIntents, storePlan } from "../../../targets/local-host.ts";
+import { standbyOutages } from "../../../targets/outage-warnings.ts";
 import { isRunByAgent } from "../../../targets/run-by-agent.ts";
 
 const ADVANCED = "ids are generated automatically; use cibadmin to change an element by id";
@@ -135,7 +136,10 @@ export const CRM_ATTRIBUTE: CrmTool = {
     context.actsAs("cib modify");
     const changeAll = asChange<Given>(async (_, own) => {
       for (const one of name === null ? matchingNames(given, target) : [name]) {
-        await change(given, own, { ...target, name: one, value: wanted.value });
+        const pair = { name: one, value: wanted.value };
+        const outages = isOfNode ? await standbyOutages(own.cli, { node, ...pair }) : [];
+        await change(given, own, { ...target, ...pair });
+        writeWarnings(own.cli, outages);
       }
       return EXIT.ok;
     });

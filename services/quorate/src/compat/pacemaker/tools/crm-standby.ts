@@ -1,6 +1,6 @@
 /** `crm_standby`: shows or changes whether a node is in standby. */
 import { isTrue, parseBoolean } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
+import { CommandFailure, EXIT, fetchCib, writeWarnings } from "@quorate/cli";
 import { nodeIntent } from "@quorate/operations";
 import { nodePlace, pairsIn, transientPairs } from "./attribute-store.ts";
 import { generalFlags } from "../common-flags.ts";
@@ -15,6 +15,7 @@ import {
   works,
 } from "../tool.ts";
 import { planIntents, storePlan } from "../../../targets/local-host.ts";
+import { standbyOutages } from "../../../targets/outage-warnings.ts";
 
 const FLAGS = {
   query: works("-G, --query", "print the standby state (default)", "--get-value"),
@@ -93,8 +94,11 @@ async function update(
     throw new CommandFailure(EXIT.usage, `standby can be on or off, not ${value}`);
   }
   const setting = { node, name: NAME, value: isTrue(value) ? "on" : "off" };
-  if (lifetime === "reboot") await (await cli.client()).setAttribute(setting);
-  else {
+  if (lifetime === "reboot") {
+    const outages = await standbyOutages(cli, setting);
+    await (await cli.client()).setAttribute(setting);
+    writeWarnings(cli, outages);
+  } else {
     const intent = nodeIntent(setting.node, setting.name, setting.value);
     await storePlan(cli, planIntents(cli, await fetchCib(await cli.client()), [intent]));
   }
