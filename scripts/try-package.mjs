@@ -46,6 +46,7 @@ const AGENTS = [
   "standin/pvfs2-standin-server",
   "helpers/send_arp",
   "helpers/send_ua",
+  "helpers/systemd/systemctl",
   "lib/file-system-guard",
   "lib/working-helper",
 ];

@@ -47,6 +47,11 @@ export function needsStorage(file: string): boolean {
   return file.startsWith("src/systemd/lustre/");
 }
 
+/** True if the file needs Docker and Podman on its machines. */
+export function needsEngines(file: string): boolean {
+  return file.startsWith("src/systemd/application/");
+}
+
 /** True if the file needs libvirt and QEMU. */
 export function needsHypervisor(file: string): boolean {
   return file.startsWith("src/systemd/guests/");

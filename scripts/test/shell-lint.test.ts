@@ -5,7 +5,12 @@ import { expect, test } from "vitest";
 import { projectDir } from "../setup.mjs";
 
 /** Add every new shell script here. */
-const SCRIPTS = ["deploy/host/check-upgrade", "scripts/package/debian/preinst"];
+const SCRIPTS = [
+  "deploy/host/check-upgrade",
+  "deploy/ocf/helpers/systemd/systemctl",
+  "integration-tests/src/systemd/application/unit-agent.sh",
+  "scripts/package/debian/preinst",
+];
 
 const shellcheck = await findDebianProgram({ package: "shellcheck", name: "shellcheck" });
 

@@ -330,6 +330,12 @@ const SYSTEM = [
   },
   ownKernels("san", "multipath, fence_scsi, softdog and SBD on iSCSI", 1760, ["uml/devices/san"]),
   machines("lustre", "the Lustre recipe, with powerman and zfs-fuse", 600, ["systemd/lustre/*"]),
+  machines("application", "the recipe for a unit, a container and a database", 240, [
+    "systemd/application/recipe",
+  ]),
+  machines("shutdown-order", "reboots with Docker, Podman and daemons that hang", 300, [
+    "systemd/application/shutdown",
+  ]),
   machines("watches", "failures noticed between two monitors", 300, ["systemd/watches/*"]),
   machines("manual-work", "moves and mounts by hand, with a disk and nginx", 360, [
     "systemd/manual-work",

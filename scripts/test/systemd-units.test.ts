@@ -11,8 +11,10 @@ const IN_239 = `After Before CacheDirectory Conflicts Description Documentation 
   KillSignal LimitCORE LimitMEMLOCK LimitNOFILE MemoryMax MemorySwapMax Nice NoNewPrivileges
   NotifyAccess OOMScoreAdjust PartOf PrivateTmp ProtectHome ProtectSystem RemainAfterExit Restart
   RestartPreventExitStatus RestartSec RuntimeDirectory RuntimeDirectoryPreserve SendSIGHUP Slice
-  StartLimitIntervalSec StateDirectory StateDirectoryMode SyslogIdentifier TasksMax TimeoutStartSec
-  TimeoutStopSec Type=notify Type=oneshot WantedBy Wants WorkingDirectory`.split(/\s+/);
+  StartLimitIntervalSec StateDirectory StateDirectoryMode StopWhenUnneeded SyslogIdentifier TasksMax
+  TimeoutStartSec TimeoutStopSec Type=notify Type=oneshot WantedBy Wants WorkingDirectory`.split(
+  /\s+/,
+);
 /** systemd 239 ignores these. The suite `rpm` runs a cluster without them. */
 const DISPENSABLE = ["LoadCredential", "MemoryMin", "OOMPolicy", "SetCredential", "Type=exec"];
 

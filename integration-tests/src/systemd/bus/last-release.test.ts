@@ -41,6 +41,10 @@ describe.runIf(canInstall(LAST_RELEASE))("the last release", { timeout: LIMIT_MS
 
   test.each(NODES)("%s is upgraded", upgrade);
 
+  test.each(NODES)("%s keeps its daemons at shutdown, without a reboot", async (node) => {
+    expect(await must(node, "systemctl is-active quorate-shutdown")).toBe("active\n");
+  });
+
   test("the upgrade is finished", async () => {
     expect(await must("node1", "quorate upgrade finish")).toMatch(
       new RegExp(`now has feature level ${FEATURE_LEVEL}\\b`),

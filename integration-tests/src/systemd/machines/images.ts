@@ -25,6 +25,7 @@ const DEBIAN = join(import.meta.dirname, "debian-images.ts");
 const SERVERS = join(import.meta.dirname, "server-packages.ts");
 const PACEMAKER = join(import.meta.dirname, "pacemaker-packages.ts");
 const STORAGE = join(import.meta.dirname, "storage-packages.ts");
+const ENGINES = join(import.meta.dirname, "engine-packages.ts");
 const HYPERVISOR = join(import.meta.dirname, "hypervisor-packages.ts");
 const FAKETIME = join(import.meta.dirname, "faketime.ts");
 const RPM_TOOLS = join(import.meta.dirname, "rpm-tools.ts");
@@ -44,6 +45,8 @@ export interface Images {
   readonly pacemaker: string;
   /** A layer on top of the image `debian`, with zfs-fuse, powerman and the fence agents. */
   readonly storage: string;
+  /** A layer on top of the image `debian`, with Docker, Podman and PostgreSQL. */
+  readonly engines: string;
   /** A layer on top of the image `debian`, with libvirt, QEMU and SSH. */
   readonly hypervisor: string;
   /** A layer on top of the image `bare`, with lintian. */
@@ -85,6 +88,7 @@ function imagesFor(
     servers: join(cacheDir, `${prefix}-servers-${hashOf(DEBIAN, SERVERS)}`),
     pacemaker: join(cacheDir, `${prefix}-pacemaker-${hashOf(DEBIAN, PACEMAKER)}`),
     storage: join(cacheDir, `${prefix}-storage-${hashOf(DEBIAN, STORAGE)}`),
+    engines: join(cacheDir, `${prefix}-engines-${hashOf(DEBIAN, ENGINES)}`),
     hypervisor: join(cacheDir, `${prefix}-hypervisor-${hashOf(DEBIAN, HYPERVISOR)}`),
     lintian: join(cacheDir, `${prefix}-lintian-${hashOf(DEBIAN, LINTIAN)}`),
     rpmTools: join(cacheDir, `${prefix}-rpm-${hashOf(DEBIAN, RPM_TOOLS)}`),
@@ -129,6 +133,8 @@ export interface ImageOptions {
   readonly withPacemaker: boolean;
   /** Whether tests need ZFS and powerman. Default: false. */
   readonly withStorage?: boolean;
+  /** Whether tests need Docker and Podman. Default: false. */
+  readonly withEngines?: boolean;
   /** Whether tests need libvirt and QEMU. Default: false. */
   readonly withHypervisor?: boolean;
   /** Whether the Debian package is tested. */
@@ -161,6 +167,7 @@ export function makeImages(options: ImageOptions): void {
     withServers,
     withPacemaker: options.withPacemaker,
     withStorage: options.withStorage ?? false,
+    withEngines: options.withEngines ?? false,
     withHypervisor: options.withHypervisor ?? false,
     withLintian: withDebianPackage,
     withFaketime,

@@ -8,6 +8,7 @@ import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { installAnsible } from "./ansible-images.ts";
 import { once } from "./build-image-once.ts";
 import { installPackages, makeBare } from "./debian-images.ts";
+import { installEngines } from "./engine-packages.ts";
 import { installFaketime } from "./faketime.ts";
 import { installHypervisor } from "./hypervisor-packages.ts";
 import { run, typeInto } from "./image-shell.ts";
@@ -27,6 +28,7 @@ interface Options {
   readonly withServers: boolean;
   readonly withPacemaker: boolean;
   readonly withStorage: boolean;
+  readonly withEngines: boolean;
   readonly withHypervisor: boolean;
   readonly withLintian: boolean;
   readonly withFaketime: boolean;
@@ -56,6 +58,7 @@ if (
   tarball !== "" ||
   withServers ||
   withHypervisor ||
+  options.withEngines ||
   options.withPacemaker ||
   options.withStorage
 ) {
@@ -76,6 +79,11 @@ if (options.withPacemaker) {
 if (options.withStorage) {
   await once(images.storage, "a layer with ZFS and powerman", (place) =>
     installStorage(images.debian, place),
+  );
+}
+if (options.withEngines) {
+  await once(images.engines, "a layer with Docker and Podman", (place) =>
+    installEngines(images.debian, place),
   );
 }
 if (withHypervisor) {

@@ -144,7 +144,11 @@ esac
 `;
 }
 
-function writeFiles({ root }: SystemdMachine, files: Readonly<Record<string, string>>): void {
+/** A relative path is in /etc/systemd/system. */
+export function writeFiles(
+  { root }: SystemdMachine,
+  files: Readonly<Record<string, string>>,
+): void {
   for (const [name, text] of Object.entries(files)) {
     const path = join(root, name.startsWith("/") ? "" : "etc/systemd/system", name);
     mkdirSync(dirname(path), { recursive: true });

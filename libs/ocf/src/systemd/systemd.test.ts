@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { bootHazard, bootLinksOf, definitionHazards } from "./unit-hazards.ts";
 import { launcherWarning } from "./unit-launchers.ts";
 import { type Relation, scopeOf, widenScope } from "./unit-scope.ts";
+import { stopOrderOf } from "./unit-shutdown.ts";
 import { type UnitStatus, parseUnitStatuses } from "./unit-status.ts";
 import {
   NO_REQUESTS,
@@ -118,6 +119,28 @@ test("the scope leaves out automounts, and triggers that are resources", () => {
   expect([...ofResources.keys()]).toEqual(["web.service"]);
 });
 
+describe("the order of a stop at shutdown", () => {
+  const others = byId(
+    unit("shutdown.target", "inactive", "Job=1;Before=final.target"),
+    unit("quorate-leave.service", "deactivating", "Job=2"),
+    unit("quorate-shutdown.service", "deactivating", "Job=3"),
+    unit("docker.service", "active", "Job=4;Before=quorate-shutdown.service shutdown.target"),
+    unit("libvirtd.service", "inactive", "Before=quorate-leave.service"),
+    unit("user.service", "deactivating", "Job=5;Before=user.service shutdown.target"),
+  );
+
+  test.each([
+    { before: "shutdown.target user.service", want: "free" },
+    { before: "quorate-leave.service", want: "after-leave" },
+    { before: "quorate-shutdown.service", want: "after-leave" },
+    { before: "docker.service other.service", want: "after-leave" },
+    { before: "libvirtd.service", want: "free" },
+    { before: "other.service", want: "unknown" },
+  ])("is $want with Before=$before", ({ before, want }) => {
+    expect(stopOrderOf(unit("web.service", "active", `Before=${before}`), others).kind).toBe(want);
+  });
+});
+
 describe("the next step", () => {
   const as = (relation: Relation, status: UnitStatus, ...survivors: string[]): ObservedUnit => ({
     relation,
@@ -130,7 +153,7 @@ describe("the next step", () => {
     self,
     related,
     isComplete: true,
-    isShuttingDown: false,
+    stoppedAfterLeave: new Set(),
   });
   const calls = (step: UnitStep): readonly string[] =>
     step.kind === "request"
@@ -171,7 +194,8 @@ describe("the next step", () => {
   test("of a stop includes the triggers, which at shutdown do not wait for other units", () => {
     const now = seen(web("active"), as("trigger", unit("web.socket", "active")));
     expect(calls(stopStep(now, NO_REQUESTS))).toEqual(["stop -- web.socket web.service"]);
-    const [, second] = calls(stopStep({ ...now, isShuttingDown: true }, NO_REQUESTS));
+    const stoppedAfterLeave = new Set(["web.socket"]);
+    const [, second] = calls(stopStep({ ...now, stoppedAfterLeave }, NO_REQUESTS));
     expect(second).toBe("--job-mode=ignore-dependencies stop -- web.socket");
   });
 

@@ -47,6 +47,8 @@ export interface UnitStatus {
   readonly wantedBy: readonly string[];
   /** The units that start together with this unit. */
   readonly wants: readonly string[];
+  /** The units that start after this unit, and stop before it. */
+  readonly before: readonly string[];
 }
 
 export interface MainProcess {
@@ -91,6 +93,7 @@ const PROPERTIES = [
   "BoundBy",
   "Wants",
   "Requires",
+  "Before",
 ] as const;
 
 type Property = (typeof PROPERTIES)[number];
@@ -217,6 +220,7 @@ function statusOf(block: Block): UnitStatus | null {
     upheldBy: list("UpheldBy"),
     wantedBy: list("WantedBy", "RequiredBy", "BoundBy", "UpheldBy"),
     wants: list("Wants", "Requires"),
+    before: list("Before"),
   };
 }
 

@@ -19,7 +19,8 @@ export interface Observation {
   readonly related: readonly ObservedUnit[];
   /** False if further related units were found, whose states are not known yet. */
   readonly isComplete: boolean;
-  readonly isShuttingDown: boolean;
+  /** The ids of the units that systemd would stop only after the node has left. */
+  readonly stoppedAfterLeave: ReadonlySet<string>;
 }
 
 export interface Requests {
@@ -47,8 +48,6 @@ const REQUESTS_MAX = 10;
 const NAMED_MAX = 5;
 const ENQUEUE = ["--no-ask-password", "--no-block"];
 const RELATED_UNKNOWN: UnitStep = { kind: "wait", reason: "related units kept appearing" };
-/** Types of units that systemd stops only after all ordinary services, including Quorate. */
-const STOPPED_LAST: ReadonlySet<string> = new Set(["socket", "timer", "path", "mount", "swap"]);
 
 /** Returns `before` updated with a request that was sent because of `observation`. */
 export function afterRequest(
@@ -130,16 +129,16 @@ export function stopStep(observation: Observation, requests: Requests): UnitStep
 }
 
 function stopCalls(observation: Observation, active: readonly ObservedUnit[]): readonly Call[] {
-  const { self, isShuttingDown } = observation;
+  const { self, stoppedAfterLeave } = observation;
   const ours = active.filter(({ relation }) => relation !== "upholder");
   // systemd passes the stop on to the members
   const others = ours.filter(({ relation }) => relation === "trigger" || relation === "triggered");
   const stop = [...ENQUEUE, "stop", "--", ...[...others, self].map(({ status }) => status.id)];
-  // At shutdown these jobs would wait for quorate-leave.service, which waits for this stop. That
-  // also applies to the job of a unit that is already stopped, so the second call frees them all.
+  // These jobs would wait for the node to leave, which waits for this stop. That also applies to
+  // the job of a unit that is already stopped, so the second call frees them all.
   const ids = new Set([self, ...ours].map(({ status }) => status.id));
-  const last = [...ids].filter((id) => STOPPED_LAST.has(unitTypeOf(id)));
-  if (!isShuttingDown || last.length === 0) return [stop];
+  const last = [...ids].filter((id) => stoppedAfterLeave.has(id));
+  if (last.length === 0) return [stop];
   return [stop, [...ENQUEUE, "--job-mode=ignore-dependencies", "stop", "--", ...last]];
 }
 

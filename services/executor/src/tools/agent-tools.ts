@@ -3,10 +3,11 @@
  * `attrd_updater` and `crm_mon`. Quorate's versions take precedence over an installed Pacemaker,
  * whose tools would try to reach a Pacemaker cluster that is not running.
  */
-import { readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { AGENT_PATH } from "@quorate/ocf";
 import { type Logger, toolEnvironment } from "@quorate/runtime";
+import { BOOTED_MARK } from "../agents/init-agent.ts";
 import { linkAll } from "./symlink-directory.ts";
 
 const SYSTEM_PROGRAMS = "/usr/sbin";
@@ -33,8 +34,11 @@ export function createAgentTools({
 }: AgentToolsOptions): () => Readonly<Record<string, string>> {
   const tools = join(shipped, "tools");
   const folder = createProgramFolder({ folder: join(run, "sbin"), tools, system, log });
+  // Agents take any `systemctl` as a sign of systemd, so ours must not be found without it
+  const systemd = existsSync(BOOTED_MARK) ? [join(shipped, "helpers/systemd")] : [];
+  const path = [...systemd, AGENT_PATH].join(":");
   return () => ({
-    ...toolEnvironment({ shipped, run, programs, path: AGENT_PATH }),
+    ...toolEnvironment({ shipped, run, programs, path }),
     HA_SBIN_DIR: folder(),
   });
 }

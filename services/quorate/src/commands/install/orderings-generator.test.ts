@@ -22,7 +22,7 @@ const FILES = {
   "run/systemd/system/nginx.service.d/50-pacemaker.conf": BEFORE,
 };
 
-test("orders before Quorate exactly the units that are ordered before Pacemaker", () => {
+test("orders before Quorate exactly containers, and units that are ordered before Pacemaker", () => {
   const root = mkdtempSync(join(tmpdir(), "quorate-generator-"));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
   for (const [path, text] of Object.entries(FILES)) {
@@ -32,8 +32,10 @@ test("orders before Quorate exactly the units that are ordered before Pacemaker"
   const output = join(root, "output");
   execFileSync(GENERATOR, [output], { env: { PATH: "/usr/bin:/bin", QUORATE_UNITS_ROOT: root } });
   expect(readdirSync(output).toSorted()).toEqual([
+    "docker-.scope.d",
     "drbd@.service.d",
     "iscsid.service.d",
+    "libpod-.scope.d",
     "libpod-1.scope.d",
     "long.service.d",
     "split.service.d",

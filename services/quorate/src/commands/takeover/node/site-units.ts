@@ -16,6 +16,8 @@ const DEPENDENCIES = "Requires,Wants,BindsTo,RequiredBy,WantedBy,BoundBy,Consist
 /** The units that Pacemaker's own unit file and systemd's defaults connect it with. */
 const STOCK =
   /^(?:quorate[-.].*|(?:corosync|dbus|sbd)\.service|.*\.slice|(?:sysinit|shutdown|multi-user|resource-agents-deps)\.target)$/;
+/** The generator orders the scopes of containers on every machine, by a prefix of their names. */
+const ALL_CONTAINERS = "-.scope";
 
 export async function siteUnits(): Promise<SiteUnits> {
   const generator = join(installationDirectory(), "deploy/crm-tools/quorate-orderings");
@@ -26,7 +28,10 @@ export async function siteUnits(): Promise<SiteUnits> {
   const args = ["show", "--value", `--property=${DEPENDENCIES}`, PACEMAKER];
   const related = new Set((await runProgram("systemctl", args)).match(/\S+/g));
   return {
-    ordered: dropIns.map((name) => name.replace(/\.d$/, "")).toSorted(),
+    ordered: dropIns
+      .map((name) => name.replace(/\.d$/, ""))
+      .filter((name) => !name.endsWith(ALL_CONTAINERS))
+      .toSorted(),
     dependent: [...related].filter((name) => !STOCK.test(name)).toSorted(),
   };
 }
