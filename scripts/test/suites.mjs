@@ -453,7 +453,7 @@ const SYSTEM = [
   machines("database-upgrade", "both databases of the last release are upgraded", 600, [
     "systemd/database-steps/upgrade",
   ]),
-  machines("guests", "three guests of libvirt: the recipe, and 30 moves and faults", 1000, [
+  machines("guests", "guests of libvirt: the recipe, 30 moves and faults, TPMs and backups", 1400, [
     "systemd/guests/*",
   ]),
   machines("harmless-commands", "200 commands that must not disturb PostgreSQL", 300, [

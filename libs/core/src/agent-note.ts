@@ -11,7 +11,7 @@ interface StorageNote {
 }
 
 interface GuestNote {
-  readonly kind: "guest-paused" | "guest-libvirt" | "guest-definition";
+  readonly kind: "guest-paused" | "guest-asleep" | "guest-libvirt" | "guest-definition";
   readonly resource: ResourceId;
   /** libvirt's reason for the pause, or an error message. */
   readonly cause: string;

@@ -109,6 +109,8 @@ export const MACHINE_IDENTITY_LEVEL = 10;
 export const PLUG_READINGS_LEVEL = 10;
 /** From this level on, a resource stays on its file system, and refuses an older copy of it. */
 export const DISK_RECORDS_LEVEL = 10;
+/** From this level on, every node reports the disks and the TPM of its guests. */
+export const GUEST_RECORDS_LEVEL = 10;
 /** From this level on, a healthy probe after a maintenance ends the failures of that period. */
 export const ENDED_FAILURES_LEVEL = 10;
 /** From this level on, failed starts are retried, and a successful retry ends the failure. */

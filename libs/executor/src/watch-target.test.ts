@@ -14,5 +14,9 @@ test.each([
     intervalMs: 10_000,
     targetRc: 0,
   };
-  expect(watchTargets(monitor, [])).toMatchObject([{ kind: "daemons", pidFiles }]);
+  const disks = { kind: "guestDisks", link: "/run/quorate-guests/vm1.status" };
+  expect(watchTargets(monitor, [])).toMatchObject([
+    { kind: "daemons", pidFiles },
+    ...(provider === "quorate" ? [disks] : []),
+  ]);
 });

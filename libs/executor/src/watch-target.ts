@@ -10,6 +10,8 @@ export type WatchTarget =
   | { readonly kind: "unit"; readonly unit: string }
   /** Exactly the process that the file names. */
   | { readonly kind: "pidFile"; readonly file: string }
+  /** The disks in the status file of libvirt to which the link leads. */
+  | { readonly kind: "guestDisks"; readonly link: string }
   | DaemonTarget;
 
 /** The clues from which daemon-search.ts finds a resource's daemons. */
@@ -85,6 +87,8 @@ function usualTargets(monitor: Operation, launches: readonly Period[]): WatchTar
     launches,
     names: [agent.type.toLowerCase(), ...(OTHER_NAMES.get(agent.type) ?? [])],
   };
+  if (agent.provider === "quorate" && agent.type === "VirtualDomain")
+    return [daemons, { kind: "guestDisks", link: `/run/quorate-guests/${resource}.status` }];
   if (agent.class === "ocf") return [kernelObject(agent, parameters) ?? daemons];
   if (agent.class === "systemd") return [{ kind: "unit", unit: unitOf(agent.type) }];
   if (agent.class === "lsb") return [{ kind: "unit", unit: unitOfScript(agent.type) }, daemons];

@@ -430,6 +430,13 @@ export const OF_DC = {
     accept: "possible",
     legacy: "none",
   },
+  "guest-state": {
+    summary: "{resource} cannot fail over to {nodes}: {cause}",
+    remedy: "Put that on shared storage, as in docs/recipes/virtual-machines.md#a-tpm",
+    evidence: "checked",
+    accept: "possible",
+    legacy: "none",
+  },
   "guest-cpu": {
     summary:
       "A migration may crash {resource}: it uses host-passthrough, and the CPU of {nodes} differs from that of {others}",
@@ -694,6 +701,15 @@ export const OF_CLUSTER = {
       "The SSH host key of {resource} has changed from {trusted} to {offered}. Checks no longer log in, but a fencing does if nothing else works",
     remedy: "Compare the key with the device's own. If it is genuine, run: {command}",
     command: "quorate fence accept-key {resource} {offered}",
+    legacy: "none",
+  },
+  "guest-disks": {
+    summary:
+      "{resource} has written to {disks}, which its XML file lacks, so its next start is held",
+    remedy:
+      "Let its backup end, merge the overlay with `virsh blockcommit`, or name that disk in the file on every host. To start without those writes: {command}",
+    command: "quorate resource accept-disk {resource}",
+    accept: "possible",
     legacy: "none",
   },
   "pvfs2-disk/full": {
@@ -1048,6 +1064,12 @@ export const OF_NODE = {
     remedy: "Remove the cause, then run `virsh resume` there. The cluster does not resume it",
     delayMs: 30_000,
     graceMs: 30_000,
+    accept: "possible",
+    legacy: "none",
+  },
+  "guest/asleep": {
+    summary: "{resource}: the guest on {node} has suspended itself ({cause})",
+    remedy: "Run `virsh dompmwakeup` there, and turn off the guest's power saving",
     accept: "possible",
     legacy: "none",
   },

@@ -1,5 +1,7 @@
 /** The real agent reads each host's file, and the real rules judge them. virsh is a fake. */
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { guestFindings } from "@quorate/health";
@@ -8,20 +10,26 @@ import { expect, onTestFinished, test } from "vitest";
 import { guestFacts } from "./check-guests.ts";
 import { createInspector } from "./read-only-command-runner.ts";
 
+const UEFI = "<os><nvram>ROOT/vars.fd</nvram></os>$&";
 const NODES = ["n1", "n2", "n3"];
 const XML = `<domain><name>alder</name><memory unit='MiB'>32</memory>
   <devices><disk><source dev='/dev/a'/></disk></devices></domain>`;
 
 async function hostFacts(
   node,
-  { xml = XML, autostart = false, refusedBy = "none", mounts = false },
+  { xml = XML, autostart = false, refusedBy = "none", mounts = false, answer = "" },
 ) {
   const root = mkdtempSync(join(tmpdir(), "quorate-guests-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const [config, links] = [join(root, "vm.xml"), join(root, "etc/libvirt/qemu/autostart")];
   mkdirSync(links, { recursive: true });
-  if (xml !== null) writeFileSync(config, xml);
+  if (xml !== null) writeFileSync(config, xml.replace("ROOT", root));
   if (autostart) writeFileSync(join(links, "alder.xml"), "");
+  const engine = createServer((socket) =>
+    socket.once("data", () => socket.end(`${`ok ${answer}`.trim()}\n`)),
+  );
+  onTestFinished(() => void engine.close());
+  await once(engine.listen(join(root, "attributes.sock")), "listening");
   const virsh = `[ $2 != qemu+ssh://${refusedBy}/system ] || { echo error: denied >&2; exit 1; }`;
   const run = (call) =>
     runProcess(
@@ -36,7 +44,7 @@ async function hostFacts(
     prerequisites: () => (mounts ? [{ kind: "directory", name: root }] : []),
   };
   const places = {
-    host: { node, ocfRoot: root, stateDirectory: root },
+    host: { node, ocfRoot: root, stateDirectory: join(root, "agents") },
     resourceAgents: [join(import.meta.dirname, "../../../deploy/ocf")],
     environmentFile: join(root, "environment"),
   };
@@ -61,6 +69,18 @@ test.each([
   ["a refused login", { refusedBy: "n2" }, ["Guests cannot migrate to n2 from n1: denied"]],
   ["a target that is down", { refusedBy: "lost" }, []],
   ["autostart, which the hook refuses", { autostart: true }, []],
+  ["an older TPM", { answer: "tpm older" }, ["vm cannot fail over to n1: older"]],
+  [
+    "no NVRAM file",
+    { xml: XML.replace("<name>", UEFI), answer: "since 1" },
+    [expect.stringMatching(/^vm cannot fail over to n1: its UEFI variables .*vars.fd/)],
+  ],
+  ["no NVRAM file before the first start", { xml: XML.replace("<name>", UEFI) }, []],
+  [
+    "an NVRAM file on a disk of the cluster",
+    { xml: XML.replace("<name>", UEFI), answer: "since 1", mounts: true },
+    [],
+  ],
 ])("a host with %s", async (_, host, summaries) => {
   expect((await findings("quorate", host)).map(({ summary }) => summary)).toEqual(summaries);
 });

@@ -3,6 +3,7 @@
  * on each target of a migration. Quorate's agent reads the files, also for the guests of Debian's.
  */
 import { createHash } from "node:crypto";
+import { join } from "node:path";
 import type { Fact } from "@quorate/health";
 import { printable } from "@quorate/ocf";
 import { type AgentPlaces, findOcfAgent, ocfEnvironment } from "./agents.ts";
@@ -32,7 +33,10 @@ export async function guestFacts(
   const facts = await inspector.each(needs, async (need) => {
     const { resource, parameters, targets } = need;
     const call = { resource, parameters, agent: AGENT, task: "inspect", meta: {} };
-    const env = ocfEnvironment({ ...call, intervalMs: 0, timeoutMs: READ_MS }, places);
+    const env = {
+      ...ocfEnvironment({ ...call, intervalMs: 0, timeoutMs: READ_MS }, places),
+      QUORATE_ATTRIBUTES: join(places.host.stateDirectory, "../attributes.sock"),
+    };
     const args = ["inspect", ...targets];
     const { code, stdout } = await inspector.call(command, args, { env, timeoutMs: READ_MS });
     if (code !== 0) return [];
@@ -57,21 +61,25 @@ async function factsOf(need: GuestNeed, output: string, connect: Connect): Promi
   const [error = null] = valuesOf("error");
   return {
     resource: need.resource,
-    fileError: error === null || awaitsFile(need) ? null : error,
+    fileError: error === null || isMountedLater(need, need.parameters["config"]) ? null : error,
     parts: valuesOf("part").map((value) => ({
       name: value.split(" ")[0]!,
       digest: createHash("sha256").update(value).digest("hex").slice(0, 16),
     })),
     autostart: valuesOf("autostart")[0] ?? null,
     processor: need.targets.length === 0 ? null : (valuesOf("processor")[0] ?? null),
+    lacks: valuesOf("lack").flatMap((value) => {
+      const [path = "", ...reason] = value.split(" ");
+      return isMountedLater(need, path.replaceAll("%20", " ")) ? [] : reason.join(" ");
+    }),
     unreachable: (await Promise.all(paths)).flat(),
   };
 }
 
-/** True if the XML file is on a disk that another resource mounts. */
-function awaitsFile({ parameters, prerequisites }: GuestNeed): boolean {
+/** True if the path is on a disk that another resource mounts. */
+function isMountedLater({ prerequisites }: GuestNeed, path = ""): boolean {
   return prerequisites().some(
-    ({ kind, name }) => kind === "directory" && parameters["config"]?.startsWith(`${name}/`),
+    ({ kind, name }) => kind === "directory" && path.startsWith(`${name}/`),
   );
 }
 

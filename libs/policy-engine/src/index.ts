@@ -207,6 +207,26 @@ export { Grants } from "./dc/transition/grants.ts";
 export { explainWithHolds } from "./explain/explain-with-holds.ts";
 export { acceptanceRefusal, diskQuestion, planDiskAcceptance } from "./preview/disk-acceptance.ts";
 export type { DiskAcceptance } from "./preview/disk-acceptance.ts";
+export { guestDiskFindings } from "./problems/guest-findings.ts";
+export {
+  NO_GUEST_RECORD,
+  configuredGuests,
+  guestRecords,
+  isSameRecord,
+  recordsOf,
+  withGuestRecords,
+} from "./resource-state/guest-records.ts";
+export type { GuestRecord } from "./resource-state/guest-records.ts";
+export {
+  acceptGuest,
+  hasSoleState,
+  judgeEnd,
+  judgeFind,
+  judgeRun,
+  judgeStart,
+  tpmFault,
+} from "./resource-state/guest-reports.ts";
+export type { GuestReport, GuestVerdict } from "./resource-state/guest-reports.ts";
 export { requiredUuids } from "./resource-state/required-uuids.ts";
 export { changeOutages } from "./preview/change-outages.ts";
 export { leaveHolds } from "./preview/leave-holds.ts";

@@ -41,7 +41,22 @@ sub inspect {
     $say->('autostart', $guest->{name}) if -e "$ROOT/etc/libvirt/qemu/autostart/$guest->{name}.xml";
     $say->('processor', (slurp('/proc/cpuinfo') // '') =~ /^model name\s*: (.*)/m)
         if attributes_at($guest->{element}, 'cpu', 'mode') eq 'host-passthrough';
+    $say->('lack', $_->[0] =~ s/ /%20/gr, $_->[1]) for lacking_state($guest);
     return $OCF_SUCCESS;
+}
+
+# Returns [path, reason] for the state of the guest's firmware that this host lacks.
+sub lacking_state {
+    my ($guest) = @_;
+    my $nvram = nvram_file($guest->{element});
+    my %tpm = tpm_report($guest, sub { });
+    my $answer = ask_cluster('check', %tpm);
+    my $has_run = ($answer->{since} // 0) > 0;
+    my $lacks_nvram = $has_run && $nvram ne '' && bounded(sub { print -e $nvram ? '' : 'missing' });
+    return (
+        $answer->{tpm} ? [$tpm{path} // '', $answer->{tpm}] : (),
+        $lacks_nvram ? [$nvram, "its UEFI variables ($nvram) are missing"] : (),
+    );
 }
 
 # Leaves out what may differ between hosts, such as CPU pinning or the address of a console.

@@ -71,6 +71,7 @@ sub parse_domain {
         map { @{ $_->{children} } } elements_at($domain, 'metadata');
     return {
         name => $name,
+        xml => $xml,
         uuid => plain_uuid(text_at($domain, 'uuid')),
         mark => $mark && $mark->{attributes},
         status => $root->{name} eq 'domstatus' ? $root->{attributes} : {},
@@ -80,6 +81,39 @@ sub parse_domain {
 
 sub plain_uuid {
     return lc $_[0] =~ tr/0-9a-fA-F//cdr;
+}
+
+# Returns undef if the guest has no UUID.
+sub dashed_uuid {
+    my @parts = $_[0] =~ /^(.{8})(.{4})(.{4})(.{4})(.{12})\z/;
+    return @parts ? join('-', @parts) : undef;
+}
+
+# Returns a name for each image or device to which the guest's writes go, and where they last.
+sub written_disks {
+    my ($domain) = @_;
+    my @disks = grep { ($_->{attributes}{device} // '') ne 'cdrom' }
+        grep { !grep { $_->{name} =~ /^(?:readonly|transient)\z/ } @{ $_->{children} } }
+        elements_at($domain, 'devices/disk');
+    return grep { $_ ne '' } map { source_name($_->{attributes}) }
+        map { elements_at($_, 'source') } @disks;
+}
+
+sub source_name {
+    my ($source) = @_;
+    return "$source->{pool}:" . ($source->{volume} // '') if defined $source->{pool};
+    # libvirt adds the default LUN to the name of an iSCSI target
+    my $name = $source->{name} // '';
+    return "iscsi:$name/0" if ($source->{protocol} // '') eq 'iscsi' && $name !~ m{/};
+    return "$source->{protocol}:$name" if defined $source->{protocol};
+    return $source->{file} // $source->{dev} // $source->{dir} // '';
+}
+
+# Returns the path of a UEFI guest's variables, or '' if the definition names none.
+sub nvram_file {
+    my ($domain) = @_;
+    my ($file) = map { $_->{attributes}{file} // () } elements_at($domain, 'os/nvram/source');
+    return $file // text_at($domain, 'os/nvram');
 }
 
 # Returns [what, path] for each file that the host needs to run the guest.

@@ -4,7 +4,11 @@
 # /run/quorate-guests/KEY        the same, for a host whose disk cannot be written
 # /run/quorate-guests/KEY.start  the permit: this agent process has asked libvirt for a start
 # /run/quorate-guests/KEY.step   the last step of a start or an arrival that the hook has seen
+# /run/quorate-guests/KEY.run    the guest runs here, or the cluster has not been told of its end
+# /run/quorate-guests/KEY.last   the definition with which that run has ended, saved by the hook
+# /run/quorate-guests/KEY.xml    during a start: the definition with `persistent_state` for its TPM
 # /run/quorate-guests/ID.pid     the QEMU process of resource ID, which the executor watches
+# /run/quorate-guests/ID.status  a link to libvirt's status of that guest, which it watches too
 #
 # KEY stands for the parameter `config`, because the cluster stops a resource under the parameters
 # with which it was found, and perhaps under a new id.
@@ -47,6 +51,14 @@ sub store {
     return 1 if $is_written && rename $staged, $path;
     { local $!; unlink $staged }
     return 0;
+}
+
+# A definition may have passwords.
+sub store_private {
+    my $mask = umask 077;
+    my $is_stored = store(@_);
+    umask $mask;
+    return $is_stored;
 }
 
 sub read_record {

@@ -40,6 +40,12 @@ sub marked_guests {
         map { slurp("$STATUS_DIRECTORY/$_") // () } grep { /\.xml\z/ } names_in($STATUS_DIRECTORY);
 }
 
+# Returns the definition with which libvirt runs the guest, or undef.
+sub live_definition {
+    my ($name) = @_;
+    return scalar eval { parse_domain(slurp("$STATUS_DIRECTORY/$name.xml") // '') };
+}
+
 sub known_guests {
     return read_record(own_key()) // (), definition()->{error} ? () : definition(), marked_guests();
 }
@@ -124,11 +130,15 @@ sub processes_file {
 # Call with the running processes. An exiting process no longer shows its arguments.
 sub remember_processes {
     my (@processes) = @_;
-    my $pid_file = "$RUN/" . resource_id() . '.pid';
-    return unlink processes_file(), $pid_file if !@processes;
+    my ($pid_file, $link) = map { "$RUN/" . resource_id() . ".$_" } qw(pid status);
+    return unlink processes_file(), $pid_file, $link if !@processes;
     my @texts = map { my $one = $_; join '', map { "$_=$one->{$_}\n" } sort keys %$one } @processes;
     store(processes_file(), join "\n", @texts) && store($pid_file, "$processes[0]{pid}\n")
         or log_line("$RUN: $!");
+    my $status = "$STATUS_DIRECTORY/$processes[0]{name}.xml";
+    return if (readlink($link) // '') eq $status;
+    unlink $link;
+    symlink $status, $link;
 }
 
 # Tells the hook, and later calls without the file, that this is the resource's guest.

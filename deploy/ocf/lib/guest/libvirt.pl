@@ -3,6 +3,7 @@ use strict;
 
 our ($ROOT, $LIBRARY);
 my $QUERY_MS = 5_000;
+my $POLL_MS = 50;
 
 # Returns the output, or undef with the reason in $@.
 sub virsh {
@@ -47,8 +48,7 @@ sub query_ms {
 # virsh would take a numeric name for the number of another guest.
 sub domain_option {
     my ($guest) = @_;
-    my @parts = $guest->{uuid} =~ /^(.{8})(.{4})(.{4})(.{4})(.{12})\z/;
-    return '--domain', @parts ? join('-', @parts) : $guest->{name};
+    return '--domain', dashed_uuid($guest->{uuid}) // $guest->{name};
 }
 
 # Returns a state such as "paused (I/O error)", or undef with the reason in $@.
@@ -57,6 +57,18 @@ sub guest_state {
     my $state = virsh(query_ms(), 'domstate', '--reason', domain_option($guest));
     return $state
         // ($@ =~ /failed to get domain '[^\n]*'\z|Domain not found/ ? 'shut off' : undef);
+}
+
+# libvirt needs a moment to notice that QEMU has exited. Returns whether it has, or undef with the
+# reason in $@.
+sub await_shut_off {
+    my ($guest) = @_;
+    my $until_ms = uptime_ms() + query_ms();
+    until ((guest_state($guest) // return undef) =~ /^shut off/) {
+        return 0 if uptime_ms() > $until_ms;
+        pause_ms($POLL_MS);
+    }
+    return 1;
 }
 
 # Installs a script, not a link, because AppArmor lets libvirt run only the files in this directory.
@@ -70,7 +82,7 @@ sub install_hook {
     my $script = <<"END";
 #!/bin/sh
 # Written by Quorate's agent VirtualDomain. A failure in `reconnect` would kill the guest.
-case \$2 in prepare | start | migrate | restore) ;; *) exit 0 ;; esac
+case \$2 in prepare | start | migrate | restore | stopped) ;; *) exit 0 ;; esac
 [ ! -e '$hook' ] || exec $^X '$hook' "\$@"
 END
     return if -x $file && (slurp($file) // '') eq $script;

@@ -22,13 +22,19 @@ my $RETRY_MS = 200;
 sub migrate_to {
     my ($guest) = running_guest() or finish($OCF_ERR_GENERIC, 'the guest does not run here');
     my $target = manager_says('migrate_target');
+    record_run($guest);
+    # A target without the hook may delete a shared state
+    copy_tpm(live_definition($guest->{name}));
     my %uris = migration_uris($target);
     my $session = open_session($uris{'--desturi'})
         // finish($OCF_ERR_GENERIC, "the migration to $target has not begun: $@");
     my $has_migrated = eval { hand_over($guest, $target, $session); 1 };
     my $reason = $@ =~ s/\n\z//r;
     close_session($session);
-    return $OCF_SUCCESS if $has_migrated;
+    if ($has_migrated) {
+        forget_run();
+        return $OCF_SUCCESS;
+    }
     # libvirt's job outlives virsh
     my $until_ms = uptime_ms() + least($ABORT_MS, left_ms() / 2);
     virsh(query_ms(), 'domjobabort', domain_option($guest));

@@ -2,7 +2,7 @@
 import { makeLayer } from "./layer.ts";
 
 const PACKAGES = [
-  "libvirt-daemon-system libvirt-clients qemu-system-x86 binutils",
+  "libvirt-daemon-system libvirt-clients qemu-system-x86 swtpm swtpm-tools binutils",
   "openssh-server openssh-client netcat-openbsd nftables libxml2-utils",
   "pacemaker pacemaker-cli-utils corosync",
 ];

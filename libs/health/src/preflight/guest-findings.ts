@@ -16,7 +16,7 @@ export function isGuest({ name }: Pick<AgentNeed, "name">): boolean {
 
 /** True for a fault with which the cluster is not ready, although every start would succeed. */
 export function failsReadiness({ kind }: Finding): boolean {
-  return kind === "guest-migration" || kind === "guest-mismatch";
+  return kind === "guest-migration" || kind === "guest-mismatch" || kind === "guest-state";
 }
 
 export function guestFindings(
@@ -30,6 +30,7 @@ export function guestFindings(
     return [
       ...(hasRules === true ? [] : mismatchFindings(resource, same)),
       ...processorFindings(resource, same),
+      ...stateFindings(resource, same),
       ...(name === DEBIAN_GUEST_AGENT ? secondCopyFindings(resource, same) : []),
     ];
   });
@@ -68,6 +69,12 @@ function* processorFindings(resource: string, same: readonly HostedGuest[]): Ite
   const known = same.filter(({ processor }) => processor !== null);
   const sides = sidesOf(known, ({ processor }) => processor!);
   if (sides.nodes !== "") yield finding("guest-cpu", { resource, ...sides });
+}
+
+function* stateFindings(resource: string, same: readonly HostedGuest[]): Iterable<Finding> {
+  const lacking = same.filter(({ lacks }) => lacks.length > 0);
+  const cause = lacking[0]?.lacks.join("; ");
+  if (cause) yield finding("guest-state", { resource, cause, nodes: nodesText(lacking) });
 }
 
 /** `others` names the largest group of hosts that agree, and `nodes` the rest. */

@@ -136,6 +136,8 @@ const NODE_FACTS = {
       autostart: { orNull: "string" },
       /** The host's CPU model, if the guest may migrate, and sees that model unchanged. */
       processor: { orNull: "string" },
+      /** Why it could not boot here with the current state of its TPM or its UEFI variables. */
+      lacks: ["string"],
       /** The targets of a migration whose libvirt cannot be reached from here. */
       unreachable: [{ target: "string", cause: "string" }],
     },

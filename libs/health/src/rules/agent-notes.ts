@@ -10,6 +10,7 @@ const CONDITIONS = {
   lmdb: "pvfs2-lmdb",
   misplaced: "pvfs2-misplaced",
   "guest-paused": "guest/paused",
+  "guest-asleep": "guest/asleep",
   "guest-libvirt": "guest/libvirt",
   "guest-definition": "guest/definition",
 } as const;

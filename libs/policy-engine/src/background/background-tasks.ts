@@ -11,6 +11,7 @@ import { type CrashReportPorts, CrashReportSender } from "./crash-report-sender.
 import { DeliveryHandover } from "./delivery-handover.ts";
 import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
 import { ExecutorRestartWatch } from "./executor-restart-watch.ts";
+import { GuestRecordSweep } from "./guest-record-sweep.ts";
 import { type HostKeyPorts, HostKeySync } from "./host-key-sync.ts";
 import { type LinkPorts, LinkWatch } from "./link-watch.ts";
 import { MoveLeaseWatch } from "./move-lease-watch.ts";
@@ -121,6 +122,7 @@ export class BackgroundTasks {
       new LinkWatch(context, this.attributes, ports.links),
       new MoveLeaseWatch(context),
       new PropertyWriter(context, ports.ownProperties ?? (() => null)),
+      new GuestRecordSweep(context),
       new NearMissReporter(context),
       new DeviceChecker(context, ports.deviceChecks),
       new AccessWatch(context, ports.deviceChecks),

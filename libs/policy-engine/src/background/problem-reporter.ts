@@ -64,6 +64,7 @@ const OF_READINESS: ReadonlySet<string> = new Set([
   "boot-start",
   "guest-migration",
   "guest-mismatch",
+  "guest-state",
   "guest-cpu",
   "guest-autostart",
   "guest-file",

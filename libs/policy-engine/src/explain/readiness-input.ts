@@ -12,6 +12,8 @@ export interface ReadinessInput extends FenceKnowledge, Partial<FailoverFindings
   readonly settings: NoticeSettings;
   readonly votes: Votes;
   readonly copies?: readonly Copy[];
+  /** Why the next start of a guest would be held on every node. */
+  readonly heldStarts?: readonly string[];
   /** Default: every node that is up. */
   readonly only?: readonly NodeName[];
   /** Leaves out the failure domains. */

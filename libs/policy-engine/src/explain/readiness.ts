@@ -141,9 +141,12 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
   const isShown = ({ cause }: Pick<Blocker, "cause">): boolean => shown.has(cause);
   const spare = [...lacks, ...(input.fenceFaults ?? [])].filter((one) => !isShown(one));
   const others = unfenceable.filter((one) => one.source !== "machine" && !isShown(one));
-  const deciding = setupFindings.filter(failsReadiness);
+  const deciding = [
+    ...setupFindings.filter(failsReadiness).map(({ text }) => text),
+    ...(input.heldStarts ?? []),
+  ];
   const warnings = [
-    ...deciding.map(({ text }) => text),
+    ...deciding,
     ...setupWarnings(simulator),
     ...powerLossFindings(common.unfencedWithoutPower).map(({ text }) => text),
     ...declared.warnings,

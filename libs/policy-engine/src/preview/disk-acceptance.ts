@@ -18,12 +18,20 @@ import {
   resourceHistory,
   resourceIndex,
 } from "@quorate/replica";
+import {
+  NO_GUEST_RECORD,
+  configuredGuests,
+  guestRecords,
+} from "../resource-state/guest-records.ts";
+import { acceptGuest } from "../resource-state/guest-reports.ts";
 
 export interface DiskAcceptance {
   /** In CIB order. */
   readonly disks: readonly AcceptedDisk[];
   /** The PVFS2 servers whose storage id is to be forgotten. */
   readonly servers: readonly ResourceId[];
+  /** The guests whose held start is to be permitted. */
+  readonly guests: readonly ResourceId[];
   /** What the nodes see, and what may be lost. */
   readonly lines: readonly string[];
 }
@@ -56,9 +64,10 @@ export function planDiskAcceptance(
   resource: ResourceId,
   nodes: readonly NodeInventory[],
 ): Result<DiskAcceptance, Refusal> {
-  const { fileSystems, servers } = subjectsOf(replica, resource);
-  if (fileSystems.length + servers.length === 0) return err(noDisk(replica, resource));
-  const starting = [...fileSystems, ...servers].flatMap((id) => startRefusal(replica, id) ?? []);
+  const { fileSystems, servers, guests } = subjectsOf(replica, resource);
+  const subjects = [...fileSystems, ...servers, ...guests];
+  if (subjects.length === 0) return err(noDisk(replica, resource));
+  const starting = subjects.flatMap((id) => startRefusal(replica, id) ?? []);
   if (starting[0] !== undefined) return err(starting[0]);
   const plan = { disks: [] as AcceptedDisk[], servers: [] as ResourceId[], lines: [] as string[] };
   for (const id of fileSystems) {
@@ -85,7 +94,12 @@ export function planDiskAcceptance(
       );
     }
   }
-  return ok({ ...plan, lines: [...plan.lines, ...gapLines(nodes)] });
+  const ofGuests = guests.map((id) => judgeGuest(replica, id));
+  return ok({
+    ...plan,
+    guests: ofGuests.filter(({ isHeld }) => isHeld).map(({ id }) => id),
+    lines: [...plan.lines, ...ofGuests.flatMap(({ lines }) => lines), ...gapLines(nodes)],
+  });
 }
 
 /** Returns why this UUID cannot be accepted for the primitive now, or null. */
@@ -102,7 +116,7 @@ export function acceptanceRefusal(replica: Replica, id: ResourceId, uuid: string
 function subjectsOf(
   replica: Replica,
   resource: ResourceId,
-): { readonly fileSystems: readonly ResourceId[]; readonly servers: readonly ResourceId[] } {
+): Readonly<Record<"fileSystems" | "servers" | "guests", readonly ResourceId[]>> {
   const named = resourceIndex(replica).primitivesOf.get(resource) ?? [];
   const servers = [...fileSystemsOfServers(replica.cib)];
   const below = servers.flatMap(([id, mounts]) => (named.includes(id) ? mounts : []));
@@ -113,6 +127,22 @@ function subjectsOf(
     servers: servers
       .filter(([id, mounts]) => [id, ...mounts].some((one) => named.includes(one)))
       .map(([id]) => id),
+    guests: named.filter((id) => configuredGuests(replica.cib).has(id)),
+  };
+}
+
+function judgeGuest(
+  replica: Replica,
+  id: ResourceId,
+): { readonly id: ResourceId; readonly isHeld: boolean; readonly lines: readonly string[] } {
+  const copy = runningCopy(replica, id);
+  if (copy !== undefined)
+    return { id, isHeld: false, lines: [`${id} runs on ${copy.node}, so no start is held.`] };
+  const accepted = acceptGuest(id, guestRecords(replica).get(id) ?? NO_GUEST_RECORD);
+  return {
+    id,
+    isHeld: accepted !== null,
+    lines: accepted?.lines ?? [`No start of ${id} is held.`],
   };
 }
 
@@ -200,7 +230,7 @@ function runsText({ resource, node }: Holder): string {
 
 function noDisk(replica: Replica, resource: ResourceId): Refusal {
   const message = resourceIndex(replica).topOf.has(resource)
-    ? `${resource} is no file system, PVFS2 server or group with these`
+    ? `${resource} is no file system, PVFS2 server, guest or group with these`
     : `no resource ${resource}`;
   return { code: "QUORATE_NOT_FOUND", message };
 }

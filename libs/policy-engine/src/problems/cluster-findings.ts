@@ -48,6 +48,7 @@ import { quarantineGap } from "../fence-state/quarantined-plugs.ts";
 import { recordedCopies } from "../resource-state/recorded-copies.ts";
 import { witnessesIn } from "../node-state/witnesses.ts";
 import { attachmentFindings } from "./attachment-findings.ts";
+import { guestDiskFindings } from "./guest-findings.ts";
 
 /** After the repair of a miswired plug, the halted drill raises an alert only if it is forgotten. */
 const RESUME_MS = 600_000;
@@ -85,6 +86,7 @@ export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Find
     ...ofKeys,
     ...ofCopies,
     ...ofStorage,
+    ...guestDiskFindings(replica),
     ...ofLost,
     ...attachmentFindings(replica),
     ...haltFindings(replica),

@@ -29,7 +29,8 @@ function noteOf(resource: ResourceId, kind: string, text: string): AgentNote | n
   if (kind === "space" || kind === "inodes" || kind === "lmdb" || kind === "misplaced")
     return { kind, resource, path: text };
   if (kind === "stalled") return { kind, resource, path: text };
-  if (kind === "guest-paused" || kind === "guest-libvirt" || kind === "guest-definition")
+  if (kind === "guest-paused" || kind === "guest-asleep") return { kind, resource, cause: text };
+  if (kind === "guest-libvirt" || kind === "guest-definition")
     return { kind, resource, cause: text };
   return null;
 }

@@ -6,6 +6,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import * as fs from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readAgentNotes } from "@quorate/runtime";
@@ -26,7 +27,11 @@ const MARK = (key) => `<q:migration xmlns:q="urn:quorate:migration" key="${key}"
 
 const program = (file, script) =>
   fs.writeFileSync(join(root, "bin", file), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-const environment = () => ({ PATH: `${root}/bin`, QUORATE_GUESTS_ROOT: root });
+const environment = () => ({
+  PATH: `${root}/bin`,
+  QUORATE_GUESTS_ROOT: root,
+  ...(fs.existsSync(`${root}/sock`) ? { QUORATE_ATTRIBUTES: `${root}/sock` } : {}),
+});
 const notes = () => readAgentNotes(root).map(({ kind, cause }) => `${kind}: ${cause}`);
 
 beforeEach(() => {
@@ -36,6 +41,7 @@ beforeEach(() => {
   for (const dir of ["bin", "agents", "etc/libvirt", "var/lib", "run/libvirt/qemu"])
     fs.mkdirSync(join(root, dir), { recursive: true });
   fs.symlinkSync("/usr/bin/perl", join(root, "qemu-system-test"));
+  for (const file of ["tar", "rm"]) fs.symlinkSync(`/bin/${file}`, join(root, "bin", file));
   fs.writeFileSync(join(root, "disk"), "");
   fs.writeFileSync(config, domain());
   program("virsh", "echo 'running (booted)'");
@@ -61,8 +67,10 @@ async function agent(action, settings = {}, resource = "vm") {
   const child = spawn(join(OCF, "quorate/VirtualDomain"), [action], { env });
   let output = "";
   child.stderr.on("data", (text) => (output += text));
+  child.stdout.on("data", (text) => (output += text));
   const [code] = await once(child, "close");
-  return { code, reason: /ocf-exit-reason:(.*)/.exec(output)?.[1] };
+  const cause = /quorate-failure: (.*)/.exec(output)?.[1];
+  return { code, cause, reason: /ocf-exit-reason:(.*)/.exec(output)?.[1] };
 }
 
 function hook(operation, input = domain()) {
@@ -339,4 +347,122 @@ test.each([
   );
   expect(await agent("migrate_to", { CRM_meta_migrate_target: "n2" })).toEqual({ code: 0 });
   expect(fs.readFileSync(join(root, "mark"), "utf8")).toContain(`arrival="${arrival}"`);
+});
+
+const withTpm = (backend = "<backend type='emulator' version='2.0'/>") =>
+  domain().replace("</devices>", `<tpm>${backend}</tpm>$&`);
+
+/** Stands for the policy-engine. Returns the requests, which null leaves without an answer. */
+async function engine(answer) {
+  const requests = [];
+  const server = createServer((socket) =>
+    socket.on("data", (line) => {
+      requests.push(decodeURIComponent(String(line)).trim());
+      if (answer !== null) socket.end(`${answer}\n`);
+    }),
+  );
+  onTestFinished(() => void server.close());
+  await once(server.listen(`${root}/sock`), "listening");
+  return requests;
+}
+
+test.each([
+  ["<backend type='emulator' version='2.0'/>"],
+  [`<backend persistent_state="no"\n type="emulator"><active_pcr_banks/></backend>`],
+])("a guest boots with persistent_state, from a private file: %s", async (backend) => {
+  const random = "<rng><backend model='random'>/dev/urandom</backend></rng>";
+  fs.writeFileSync(config, withTpm(backend).replace("</devices>", `${random}$&`));
+  program("virsh", `[ $4 = create ] && /bin/cp -p $6 ${root}/created; echo 'shut off'`);
+  await agent("start");
+  const created = fs.readFileSync(`${root}/created`, "utf8");
+  expect(created.match(/persistent_state=\S+/g)).toEqual(["persistent_state='yes'"]);
+  expect(created).toContain(random);
+  expect(fs.statSync(`${root}/created`).mode & 0o777).toBe(0o600);
+});
+
+test("a guest with a TPM does not boot without a UUID", async () => {
+  fs.writeFileSync(config, withTpm().replace(/<uuid>.*<.uuid>/, ""));
+  expect(await agent("start")).toEqual({
+    code: 5,
+    cause: "refusal",
+    reason: expect.stringMatching(/a new TPM/),
+  });
+});
+
+test.each([
+  ["libvirt's directory", null, "UUID", "UUID/tpm2/tpm2-00.permall"],
+  ["a directory", "dir", "own", "own/tpm2-00.permall"],
+  ["a file", "file", "own", "own"],
+])("the hook puts back a TPM's state in %s", async (_, type, deleted, main) => {
+  const [tree, file] = [deleted, main].map((path) =>
+    join(root, "var/lib/libvirt/swtpm", path.replace("UUID", uuid)),
+  );
+  const source = type === null ? "" : `<source type='${type}' path='${tree}'/>`;
+  const xml = withTpm(`<backend type='emulator'>${source}</backend>`);
+  await agent("monitor");
+  fs.mkdirSync(join(file, ".."), { recursive: true });
+  fs.writeFileSync(file, "secret", { mode: 0o600 });
+  expect(hook("stopped", xml)).toMatchObject({ status: 0, stdout: "", stderr: "" });
+  fs.rmSync(tree, { recursive: true });
+  await expect.poll(() => fs.readFileSync(file, "utf8"), { timeout: 10_000 }).toBe("secret");
+  for (const path of [file, `${tree}.quorate-copy.tar`])
+    expect(fs.statSync(path).mode & 0o777).toBe(0o600);
+});
+
+test.each([
+  { answer: "error 65 held", code: 5, cause: "refusal", reason: /^held$/ },
+  { answer: "error 69 no%20leader", code: 1, reason: /cannot be read: no leader/ },
+  { answer: "error 64 older%20release", code: 1, reason: /created/ },
+])("the answer `$answer` ends a start with $code", async ({ answer, code, cause, reason }) => {
+  await engine(answer);
+  program("virsh", "[ $4 = domstate ] && echo 'shut off' || { echo created; exit 1; }");
+  expect(await agent("start")).toEqual({ code, cause, reason: expect.stringMatching(reason) });
+  if (code === 5) expect(await agent("stop")).toEqual({ code: 0 });
+});
+
+test("the disks with which a guest has ended are reported, not those of a refused start", async () => {
+  const requests = await engine("ok");
+  const qemu = await launch();
+  await agent("monitor");
+  qemu.kill();
+  await hasEnded(qemu);
+  const unwritten = `<disk device='cdrom'><source file='/cd'/></disk>
+    <disk><source dev='/ro'/><readonly/></disk>`;
+  hook("stopped", domain().replace("/disk'", "/top'").replace("</devices>", `${unwritten}$&`));
+  hook("stopped");
+  expect(await agent("stop")).toEqual({ code: 0 });
+  expect(requests).toEqual([
+    `guest ended  vm config ${config} tpm none disk ${root}/top defined ${root}/disk`,
+  ]);
+});
+
+test("neither a TPM that cannot be copied nor a silent cluster fails a stop", async () => {
+  await engine(null);
+  const directory = join(root, "var/lib/libvirt/swtpm", uuid, "tpm2");
+  fs.mkdirSync(directory, { recursive: true });
+  fs.writeFileSync(join(directory, "tpm2-00.permall"), "secret");
+  fs.writeFileSync(config, withTpm());
+  fs.writeFileSync(join(root, `run/libvirt/qemu/${name}.xml`), withTpm());
+  fs.rmSync(join(root, "bin/tar"));
+  program("tar", "exec /bin/sleep 6");
+  const qemu = await launch();
+  const startedMs = performance.now();
+  expect(await agent("stop", BRIEF)).toEqual({ code: 0 });
+  expect(performance.now() - startedMs).toBeLessThan(Number(BRIEF.CRM_meta_timeout));
+  await hasEnded(qemu);
+});
+
+test("a sleeping guest is a note, and is woken for its shutdown", async () => {
+  const qemu = await launch();
+  program(
+    "virsh",
+    `case $4 in
+    domstate) echo 'pmsuspended (unknown)' ;;
+    dompmwakeup) : >${root}/awake ;;
+    shutdown) [ -e ${root}/awake ] && kill -INT ${qemu.pid} ;;
+    esac`,
+  );
+  expect([(await agent("monitor")).code, notes()]).toEqual([0, ["guest-asleep: pmsuspended"]]);
+  expect(await agent("stop", BRIEF)).toEqual({ code: 0 });
+  await expect.poll(() => qemu.signalCode).toBe("SIGINT");
 });

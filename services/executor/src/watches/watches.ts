@@ -11,6 +11,7 @@ import {
 } from "@quorate/runtime";
 import { AddressEvents } from "./address-events.ts";
 import { DaemonFinder, type FoundProcess } from "./daemon-finder.ts";
+import { watchGuestDisks } from "./guest-disk-events.ts";
 import { MountEvents } from "./mount-events.ts";
 import { ProcessExits } from "./process-exits.ts";
 import { canonicalAddress } from "./route-messages.ts";
@@ -126,6 +127,7 @@ const PLURALS: Readonly<Record<WatchTarget["kind"], string>> = {
   unit: "systemd units",
   pidFile: "processes",
   daemons: "processes",
+  guestDisks: "the disks of guests",
 };
 
 type Subscribe = (resource: ResourceId, target: WatchTarget, to: Subscriber) => Promise<void>;
@@ -155,6 +157,8 @@ function createSubscribe(sources: Sources, context: SourceContext, log: Logger):
         return units.watch(target.unit, subscriber);
       case "pidFile":
         return follow(await finder.fromPidFile(target.file));
+      case "guestDisks":
+        return watchGuestDisks(target.link, subscriber, context);
       case "daemons":
         return follow(await finder.find(target));
     }

@@ -53,7 +53,7 @@ import { type AuthorizedChange, type PatchJob, patchOfOperation } from "../calls
 
 export interface ReadinessJob extends Pick<
   ReadinessInput,
-  "settings" | "votes" | "fences" | "peerFailures" | "drills" | "copies"
+  "settings" | "votes" | "fences" | "peerFailures" | "drills" | "copies" | "heldStarts"
 > {
   readonly checks: readonly NodeCheckAnswer[];
   readonly requiredUuids?: ReadonlyMap<string, string>;

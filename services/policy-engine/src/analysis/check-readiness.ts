@@ -6,6 +6,7 @@ import {
   type Votes,
   drillResults,
   failedPeerFencings,
+  guestDiskFindings,
   nodeRaceDelays,
   recordedCopies,
   requiredUuids,
@@ -69,6 +70,7 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
       checks,
       requiredUuids: requiredUuids(replica),
       copies,
+      heldStarts: guestDiskFindings(replica).map(({ text }) => text),
       lose,
     });
   }

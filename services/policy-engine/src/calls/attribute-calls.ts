@@ -11,6 +11,7 @@
  * - `storage fault NODE RESOURCE full|refused` -> `ok`, once the cluster has recorded it
  * - `storage mounts NODE RESOURCE` -> `ok DIRECTORY ...`, the mount points that move with it
  * - `storage twins NODE RESOURCE` -> `ok RESOURCE ...`, the other PVFS2 resources
+ * - `guest TASK NODE RESOURCE ...`, for the guest agent: see guest-calls.ts
  *
  * LIFETIME is `reboot`, `private` or `forever`. DELAY is in milliseconds. An empty NODE means the
  * local node. `private` is like `reboot`, but only agents see the attribute. As in Pacemaker,
@@ -23,6 +24,7 @@ import { incrementOf, incremented, isMasked } from "@quorate/cib";
 import { privateName } from "@quorate/policy-engine";
 import { isStorageFault } from "@quorate/pvfs2";
 import { type NodeName, meansLocalNode, reasonOf, spellNode } from "@quorate/core";
+import type { GuestCalls } from "./guest-calls.ts";
 import type { PermanentAttributes } from "./permanent-attributes.ts";
 import type { StorageCalls } from "./storage-calls.ts";
 import type { AttributeWriter } from "@quorate/policy-engine";
@@ -45,6 +47,7 @@ export interface AttributeCallParts {
   /** Attributes stored in the configuration section of the CIB. */
   readonly permanent: PermanentAttributes;
   readonly storage: StorageCalls;
+  readonly guests: GuestCalls;
 }
 
 export async function answerAttributeCall(
@@ -57,6 +60,7 @@ export async function answerAttributeCall(
   const meant = target === "" || meansLocalNode(target, parts.nodes()) ? parts.node : target;
   if (verb === "node") return say("ok", meant);
   if (verb === "storage") return answerStorageCall(words, parts.storage);
+  if (verb === "guest") return answerGuestCall(words, parts.guests);
   const spelled = spellNode(meant, parts.nodes());
   if (!spelled.ok) return failure(EXIT.usage, spelled.error);
   const node = spelled.value;
@@ -117,6 +121,13 @@ async function answerStorageCall(words: readonly string[], calls: StorageCalls):
   } catch (error) {
     return failure(EXIT.unavailable, reasonOf(error));
   }
+}
+
+function answerGuestCall(words: readonly string[], calls: GuestCalls): Promise<string> {
+  return calls(words.slice(1)).then(
+    (answer) => (answer.ok ? say("ok", ...answer.value) : failure(EXIT.badData, answer.error)),
+    (error: unknown) => failure(EXIT.unavailable, reasonOf(error)),
+  );
 }
 
 function storedName(

@@ -231,6 +231,7 @@ function faultsOf(facts: NodeFacts): readonly unknown[] {
     ...facts.lustreTargets,
     ...facts.pvfs2Faults,
     ...facts.guests.flatMap(({ unreachable }) => unreachable.map(({ target }) => target)),
+    ...facts.guests.flatMap(({ lacks }) => lacks),
     // An agent's message may differ every time, so only the resource counts
     ...starts.filter(isFailedStart).map(({ resource }) => resource),
     ...problems,

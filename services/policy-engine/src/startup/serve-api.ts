@@ -35,6 +35,7 @@ import { createJoinService } from "../calls/join-service.ts";
 import { createKeyService } from "../calls/key-service.ts";
 import { createLoginService } from "../calls/login-service.ts";
 import { createPermanentAttributes } from "../calls/permanent-attributes.ts";
+import { createGuestCalls } from "../calls/guest-calls.ts";
 import { createStorageCalls } from "../calls/storage-calls.ts";
 import { createPolicyService } from "../calls/policy-service.ts";
 import type { Preflight } from "../node/preflight.ts";
@@ -133,6 +134,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
     transient: tasks.attributes,
     permanent,
     storage: createStorageCalls(parts),
+    guests: createGuestCalls({ node, engine, requests, clock }),
   };
   const lines = await serveLines({
     path: join(config.paths.run, "attributes.sock"),

@@ -13,7 +13,8 @@ async function run(words: string, { answer = "", disks = DISKS } = {}) {
   let text = "";
   const write = (more: string): void => void (text += more);
   const client = {
-    planDiskAcceptance: async () => ({ disks, servers: [], lines: ["the findings"] }),
+    planDiskAcceptance: async () => ({ disks, servers: [], guests: [], lines: ["the findings"] }),
+    getDocument: async () => null,
     acceptDisk: async ({ resource, uuid }) => void accepted.push(`${resource} ${uuid}`),
     close() {},
   };
