@@ -1,5 +1,10 @@
 /** A standby or ban that leaves a running service no node needs --force. pcs and crm only warn. */
-import { type SimulatedCluster, startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
+import type { QuorateClient } from "@quorate/client";
+import {
+  NODES,
+  type SimulatedCluster,
+  startSimulatedCluster,
+} from "@quorate/fixtures/simulated-cluster";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 
 const DB = `primitive db ocf:test:Service
@@ -94,9 +99,18 @@ location follow ip rule -inf: not_defined readable`);
 
 test("of two standbys at the same time, the second is refused", async () => {
   await exits(0, "resource clear db");
-  const both = await Promise.all(["ash", "elm"].map((node) => cluster.run(`node standby ${node}`)));
-  expect(both.map(({ code }) => code).toSorted((a, b) => a - b)).toEqual([0, UNSAFE]);
-  expect(cluster.nodesOf("db")).toHaveLength(1);
+  // The command plans by itself, and the other standby is stored between its check and its write
+  cluster.isBusy = true;
+  let other: Promise<string> | undefined;
+  const client: QuorateClient = {
+    ...cluster.client,
+    async cibApply(...request) {
+      await (other ??= exits(0, "node standby ash"));
+      return cluster.client.cibApply(...request);
+    },
+  };
+  const { code } = await cluster.run("node standby elm", { connect: async () => client });
+  expect([code, cluster.nodesOf("db")]).toEqual([UNSAFE, ["elm"]]);
 });
 
 test.each([
@@ -109,6 +123,22 @@ test.each([
 ])("%s only warns", async (line) => {
   expect(await exits(0, line)).toMatch(OUTAGE);
   expect(cluster.nodesOf("db")).toEqual([]);
+});
+
+test("the stop of a node only warns", async () => {
+  const nodes = NODES.map((name) => ({
+    name,
+    online: true,
+    resourceCount: 1,
+    attributes: {},
+    links: [],
+  }));
+  const running = { ...(await cluster.client.status()), haveQuorum: true, nodes };
+  const client = { ...cluster.client, status: async () => running as never };
+  const { code, text } = await cluster.run("node stop elm --wait 0", {
+    connect: async () => client,
+  });
+  expect([code, text.replaceAll(/\s+/g, " ")]).toEqual([0, expect.stringMatching(OUTAGE)]);
 });
 
 test("the API and the console's preview make the same check", async () => {
