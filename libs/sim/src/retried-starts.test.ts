@@ -193,6 +193,18 @@ describe("a retry", () => {
     expect(site.changes(sinceMs)).toEqual([]);
   });
 
+  test("does not adopt a later member of its group that runs by hand on its target", () => {
+    const site = broken({
+      resources: group("g", "db", "disk", "app"),
+      constraints: prefer("g", "n1", 50),
+    });
+    const sinceMs = site.now;
+    site.node("n1").agents.active.add("disk");
+    repair(site);
+    site.run(MINUTE_MS);
+    expect(site.changes(sinceMs)).toEqual([]);
+  });
+
   test("whose stop fails blocks the resource, and fences nobody", () => {
     const site = broken({
       constraints: prefer("db", "n2", "-INFINITY") + prefer("db", "n3", "-INFINITY"),

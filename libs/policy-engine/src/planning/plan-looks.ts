@@ -27,9 +27,8 @@ export function planLooks(graph: Graph, draft: Draft): readonly LookSet[] {
   if (changes.length === 0) return [];
   const { stackOf } = relationsOf(configuration);
   const calls = new Calls(operations, draft);
-  // Somebody may be working where a start has failed, so a retry looks at its target too
   const starts = placesOf(
-    operations.filter((one) => ["start", "migrate_from"].includes(one.task) && !isRetry(one)),
+    operations.filter(({ task }) => ["start", "migrate_from"].includes(task)),
   );
   const byStack = Map.groupBy(changes, ({ resource }) => stackOf(topOf(resources, resource)));
 
@@ -53,9 +52,11 @@ export function planLooks(graph: Graph, draft: Draft): readonly LookSet[] {
       beforeUnlessRecovering: [],
     }));
     if (gains.length === 0) return local;
+    // Somebody may be working where a start has failed, so a retry looks at its target too
+    const hasRetry = gains.some(isRetry);
     const everywhere = stack
       .flatMap((top) => calls.of(top))
-      .filter((call) => !starts.has(call) || calls.mayBePromoted(call));
+      .filter((call) => hasRetry || !starts.has(call) || calls.mayBePromoted(call));
     return [
       ...local,
       { stack: name, calls: everywhere, before: gains, beforeUnlessRecovering: stops },
