@@ -229,7 +229,7 @@ const SYSTEM = [
     "services",
   ]),
   clusters("local-liveness", "hung and killed services, and a full /run", 120, ["local-liveness"]),
-  clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", 260, [
+  clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", 400, [
     "disk-records",
     "disks",
     "drbd-handlers",
@@ -240,6 +240,7 @@ const SYSTEM = [
     "promotion",
     "pvfs2-guide",
     "resources",
+    "returning-disks",
   ]),
   clusters("interfaces", "alerts, metrics, clients, Pacemaker's tools", 340, [
     "alarms",

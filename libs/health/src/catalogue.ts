@@ -728,6 +728,14 @@ export const OF_CLUSTER = {
     command: "quorate pvfs2 acknowledge {resource}",
     legacy: "none",
   },
+  "pvfs2-disk/dead": {
+    severity: "critical",
+    summary: "The disk of {resource} has died under it, so acknowledged files may be damaged",
+    remedy:
+      "The server stays stopped. Repair the disk, and follow docs/recipes/pvfs2.md#a-dead-disk. It starts after: {command}",
+    command: "quorate pvfs2 acknowledge {resource}",
+    legacy: "none",
+  },
   "no-fencing/device": {
     summary: "{effect}: fencing is enabled, and no fence device is configured",
     remedy: "Add one with `{command}`",

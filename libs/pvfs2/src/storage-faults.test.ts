@@ -10,6 +10,12 @@ test("a fault leaves the storage ids alone, and a full disk hides no refused wri
   expect([...storageFaults(refused)]).toEqual([["a", "refused"]]);
 });
 
+test("a late report of the guard does not end the hold of a dead disk", () => {
+  const dead = "fault/a dead\n";
+  expect([...storageFaults(dead)]).toEqual([["a", "dead"]]);
+  expect(withStorageFault(dead, "a", "refused")).toBe(dead);
+});
+
 test("an acknowledgement keeps its key, which a restore does not replace, until the next fault", () => {
   const refused = withStorageFault("", "a", "refused");
   const acknowledged = withAcknowledgedFault(refused, "a");

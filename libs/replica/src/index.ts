@@ -28,6 +28,7 @@ export type {
 } from "./state/drill-state.ts";
 export { isLastingDisproof } from "./state/plug-readings.ts";
 export type { PlugReading } from "./state/plug-readings.ts";
+export { serversOfDeadDisks } from "./state/dead-disks.ts";
 export { NO_DRILLS } from "./state/drill-state.ts";
 export { draft, ownAlarm } from "./state/event-draft.ts";
 export { withFailedMonitor } from "./state/failed-monitors.ts";

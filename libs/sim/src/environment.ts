@@ -66,6 +66,8 @@ export interface Environment {
   readonly watches: boolean | "true-events";
   /** How all resource agents reload, if they can. */
   readonly reload: OperationResult["reload"];
+  /** The cause that an agent names if this operation fails. */
+  causeOf(operation: Operation): OperationResult["cause"] | null;
   /** The faults that nodes find on their own machines. */
   readonly machineFacts: ReadonlyMap<NodeName, MachineFacts>;
 

@@ -187,6 +187,7 @@ export class World implements Environment {
   /** The chance, per thousand, that an agent's start fails. */
   agentFaults = 0;
   readonly reload: OperationResult["reload"];
+  causeOf: (operation: Operation) => OperationResult["cause"] | null = () => null;
   /** If true, every stop fails. */
   stopsFail = false;
   /** The chance, per thousand, that the watchdog daemon hangs just before it feeds the device. */

@@ -1,6 +1,7 @@
 /** The SAN of the PVFS2 guide: loop devices that every machine sees, and their faults. */
 import { statSync } from "node:fs";
 import { join } from "node:path";
+import { setLoopDead } from "../../testbed/loop-devices.ts";
 import { mustRun } from "../../testbed/run-setup-command.ts";
 
 /** Differs from the guide's label, which machines of other tests look for in the host's /dev. */
@@ -10,14 +11,9 @@ export interface Lun {
   readonly device: string;
   /** Lines for tmpfiles.d that create its device files, since the machines have no udev. */
   readonly deviceFiles: string;
-  /** A dead LUN shrinks to one sector, so that all I/O fails. */
   setDead(isDead: boolean): void;
   remove(): void;
 }
-
-/** Sets `lo_sizelimit` with LOOP_GET_STATUS64 and LOOP_SET_STATUS64. Source: loop(4). */
-const LIMIT_SIZE = `open D, "<", shift or die $!; $info = "\\0" x 232; ioctl D, 0x4C05, $info or die $!;
-  substr($info, 32, 8) = pack "Q", shift; ioctl D, 0x4C04, $info or die $!`;
 
 /**
  * Discards what a machine has not yet written to its LUNs, with EXT4_IOC_SHUTDOWN. Killing its
@@ -46,7 +42,7 @@ export function makeLun(dir: string, number: number, size = "2G"): Lun {
       `L /dev/mapper/lun${number} - - - - ${device}\n`,
       `L /dev/disk/by-label/${LABEL}${number} - - - - ${device}\n`,
     ].join(""),
-    setDead: (isDead) => void mustRun("perl", ["-e", LIMIT_SIZE, device, isDead ? "512" : "0"]),
+    setDead: (isDead) => setLoopDead(device, isDead),
     remove: () => void mustRun("losetup", ["-d", device]),
   };
 }

@@ -19,6 +19,9 @@ const MOVES = Number(process.env["QUORATE_TEST_MOVES"] ?? "10");
 const DISTURBANCE_PAUSE_MS_MAX = 1_500;
 /** Announces itself in /run/waiting, and then waits until the test removes that file. */
 const GATE = "touch /run/waiting; while [ -e /run/waiting ]; do sleep 0.1; done";
+const FSCK = "systemd-fsck@damaged.service";
+/** The first retry has ended by then. */
+const FIRST_RETRY_MS = 20_000;
 const STOP_DAEMON = "kill -KILL $(cat /run/test-daemon.pid)";
 
 /** Runs `command` while a job waits in `GATE`, and lets the job continue a little later. */
@@ -164,5 +167,28 @@ describe.runIf(HAS_MACHINES)("the jobs of a unit", { timeout: LIMIT_MS }, () => 
     process.stdout.write(`${moves} moves, disturbed by ${JSON.stringify(done)}\n`);
     await expectNoHarm();
     expect(Math.min(...Object.values(done))).toBeGreaterThan(0);
+  });
+
+  const failing = (...lines: string[]): string => service("Type=oneshot", ...lines);
+
+  test.each([
+    { unit: "exits.service", text: failing("ExecStart=/bin/false"), isRetried: true },
+    {
+      unit: "hangs.service",
+      text: failing("ExecStart=/bin/sleep 9", "TimeoutStartSec=1"),
+      isRetried: false,
+    },
+    {
+      unit: "damaged.mount",
+      text: `[Unit]\nRequires=${FSCK}\nAfter=${FSCK}\n[Mount]\nWhat=none\nWhere=/damaged\nType=tmpfs\n`,
+      isRetried: false,
+    },
+  ])("the failed start of $unit is retried: $isRetried", async ({ unit, text, isRetried }) => {
+    await cluster.install({ [unit]: text, [FSCK]: failing("ExecStart=/bin/false") });
+    await cluster.create(`systemd:${unit} op monitor interval=10s`);
+    await sleep(FIRST_RETRY_MS);
+    const here = cluster.failures().filter((one) => one.includes(`on ${cluster.here.name}`));
+    expect(here.length > 1, here.join("\n")).toBe(isRetried);
+    expect(here).not.toEqual([]);
   });
 });

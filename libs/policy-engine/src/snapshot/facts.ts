@@ -119,6 +119,7 @@ export interface Facts extends LedgerFacts {
   readonly lastPrimaries: readonly Place[];
   /** For a prediction: the starts that would fail, for a reason that the CIB does not show. */
   readonly failingStarts: readonly Place[];
+  readonly serversOfDeadDisks: readonly ResourceId[];
   readonly retries: readonly Retry[];
   /** The copies that have failed soon after each start, and have not been started since. */
   readonly restartLoops: readonly Place[];
@@ -143,6 +144,7 @@ const NO_FACTS: Facts = {
   lostRoles: [],
   lastPrimaries: [],
   failingStarts: [],
+  serversOfDeadDisks: [],
   retries: [],
   restartLoops: [],
 };

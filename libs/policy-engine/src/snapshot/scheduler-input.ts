@@ -4,7 +4,13 @@
  */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import { type Replica, asLost, changeNodeState, lastKnownCib } from "@quorate/replica";
+import {
+  type Replica,
+  asLost,
+  changeNodeState,
+  lastKnownCib,
+  serversOfDeadDisks,
+} from "@quorate/replica";
 import { withoutFailedLeaving, withoutLeaveRequest } from "../node-state/leave-request.ts";
 import { withoutPrivateAttributes } from "../node-state/private-attributes.ts";
 import { listedCopies } from "./copy-facts.ts";
@@ -15,7 +21,7 @@ import { withStoppedNodes } from "../node-state/stopped-nodes.ts";
 import { withDeleted } from "./with-deleted.ts";
 import { withFormerOrders } from "./with-former-orders.ts";
 
-type InputState = LedgerState & Pick<Replica, "localMarks">;
+type InputState = LedgerState & Pick<Replica, "localMarks" | "documents">;
 
 export function schedulerInput(replica: InputState, dc: DcView | null = null): Cib {
   return withFormerOrders(withDeleted(editableInput(replica, dc), replica), replica);
@@ -45,6 +51,7 @@ export function editableInput(replica: InputState, dc: DcView | null = null): Ci
     ...ledgerFacts(replica, dc),
     ...roleFacts(replica),
     ...failureFacts(replica, dc?.skippedRetries),
+    serversOfDeadDisks: serversOfDeadDisks(replica),
   };
   return withFacts(withStoppedNodes(known, replica), facts);
 }

@@ -145,7 +145,13 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
         world.checker.activity();
         process.do(() => {
           const { reload } = world;
-          const outcome: RunOutcome = { status: "done", rc, exitReason: "" };
+          const cause = world.causeOf(operation);
+          const outcome: RunOutcome = {
+            status: "done",
+            rc,
+            exitReason: "",
+            ...(cause && { cause }),
+          };
           const canReload = reload !== undefined && reportsReload(operation, outcome);
           if (!losesInput()) onEnded(canReload ? { ...outcome, reload } : outcome, false);
         });

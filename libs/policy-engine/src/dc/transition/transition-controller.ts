@@ -23,6 +23,7 @@ import {
   configuredId,
   outdatedProbes,
   resourceIndex,
+  serversOfDeadDisks,
 } from "@quorate/replica";
 import type { DcEffect, DecisionCause, DecisionInBrief } from "../../io/effects.ts";
 import type { WorkInProgress } from "../../problems/awaited-work.ts";
@@ -130,6 +131,8 @@ export class TransitionController {
   #series = new PlanSeries();
   /** Why the last transition that ran to its end has failed. Null if it succeeded. */
   #lastFailure: string | null = null;
+  /** As of the previous applied entry. */
+  #serversOfDeadDisks = "";
 
   constructor(options: TransitionControllerOptions) {
     this.#options = options;
@@ -450,6 +453,11 @@ export class TransitionController {
     if (command.kind === "cleanup") this.#diskSurveys.forgetVerdicts();
     const why = this.#interlock.onApplied(command, time);
     if (why !== null) this.#decideAgain(why, time);
+    // The transition may just have mounted such a disk, and would start its server next
+    const servers = serversOfDeadDisks(this.#options.replica).join(" ");
+    if (servers === this.#serversOfDeadDisks) return;
+    this.#serversOfDeadDisks = servers;
+    this.#decideAgain("the disk of a PVFS2 server has died, or that was acknowledged", time);
   }
 
   /** Call when a client has changed the configuration. */

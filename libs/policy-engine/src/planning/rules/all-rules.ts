@@ -9,6 +9,7 @@ import {
   pinsOfSurvivors,
 } from "./begun-migrations.ts";
 import { completeClones } from "./clone-completion.ts";
+import { bansAfterDeadDisks } from "./dead-disks.ts";
 import { retriesOfDeferred } from "./deferred-stops.ts";
 import { holdDepartures } from "./departures.ts";
 import {
@@ -52,6 +53,7 @@ export const FACT_RULES: readonly FactRule[] = [
   bansFromUnresponsive,
   bansBesideUnconfirmed,
   bansOfFailingStarts,
+  bansAfterDeadDisks,
   overlookBegunRetries,
   preferFormerPrimaries,
   suspendPingCycles,
