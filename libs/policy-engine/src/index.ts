@@ -113,7 +113,12 @@ export type { NetworkFilePorts } from "./background/sync-cluster-address-file.ts
 export { ProblemReporter } from "./background/problem-reporter.ts";
 export { judgeStatusReply, statusRequest } from "./device-checks/status-request.ts";
 export { ProxyHeartbeats } from "./local/proxy-heartbeats.ts";
-export { addedProblems, admitCibOperation, isLoggedAsPatch } from "./requests/cib-admission.ts";
+export {
+  addedProblems,
+  admitCibOperation,
+  admitKeptProperties,
+  isLoggedAsPatch,
+} from "./requests/cib-admission.ts";
 export { asReadNow, configurationText } from "./requests/full-cib-replacement.ts";
 export { twoNodeDefault } from "./requests/two-node-default.ts";
 export { RACE_DELAY_MS, nodeRaceDelays } from "./fence-state/race-head-start.ts";

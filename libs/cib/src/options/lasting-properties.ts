@@ -98,7 +98,9 @@ function namesOf(name: string): readonly string[] {
 function hasProperty(root: XmlElement, name: string): boolean {
   const names = namesOf(name);
   return plainSets(root).some((set) =>
-    children(set, "nvpair").some((pair) => names.includes(attribute(pair, "name") ?? "")),
+    children(set, "nvpair").some(
+      ({ attributes: { name = "", value } }) => names.includes(name) && value !== undefined,
+    ),
   );
 }
 

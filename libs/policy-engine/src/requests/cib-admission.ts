@@ -10,6 +10,7 @@ import {
   applyOperation,
   attribute,
   inStoredSchema,
+  keepProperties,
   liveErrors,
   parseXml,
   pauseToleranceErrors,
@@ -47,6 +48,17 @@ export function admitCibOperation(
   return added.length > 0
     ? { ok: false, error: added }
     : { ok: true, value: { operation: withoutStatus(operation), result: changed.value } };
+}
+
+/** Like `keepProperties`, but with the problems that arise only beside a kept property. */
+export function admitKeptProperties(
+  state: State,
+  replacement: Cib,
+): Result<ReturnType<typeof keepProperties>, readonly string[]> {
+  const kept = keepProperties(state.cib.root, replacement.root);
+  const added =
+    kept.root === replacement.root ? [] : addedProblems(state, { ...replacement, root: kept.root });
+  return added.length > 0 ? { ok: false, error: added } : { ok: true, value: kept };
 }
 
 /**

@@ -12,13 +12,17 @@ import {
   configurationOf,
   equalElements,
   isKnownValid,
-  keepProperties,
   parseXml,
   readVersion,
   replaceOperation,
 } from "@quorate/cib";
 import { QuorateError, type Result, err, ok } from "@quorate/core";
-import { addedProblems, admitCibOperation, asReadNow } from "@quorate/policy-engine";
+import {
+  addedProblems,
+  admitCibOperation,
+  admitKeptProperties,
+  asReadNow,
+} from "@quorate/policy-engine";
 import {
   type CibPatch,
   PATCH_PART_LENGTH,
@@ -75,9 +79,11 @@ export function patchOfOperation(cib: Cib, job: PatchJob): AuthorizedChange | nu
   const applied = result === null ? applyOperation(cib, operation) : ok(result);
   if (!applied.ok)
     return { operation: allowed.value, patch: err(cibRefusal(applied.error)), warnings: [] };
-  const { root, warnings } = job.keepsProperties
-    ? keepProperties(cib.root, applied.value.root)
-    : { root: applied.value.root, warnings: [] };
+  const kept = job.keepsProperties
+    ? admitKeptProperties({ cib }, applied.value)
+    : ok({ root: applied.value.root, warnings: [] });
+  if (!kept.ok) throw new QuorateError("QUORATE_CIB_INVALID", kept.error.join("\n"));
+  const { root, warnings } = kept.value;
   const patch = ok(prepared(cib, createCibPatch(cib, root, operation)));
   return { operation: allowed.value, patch, warnings };
 }

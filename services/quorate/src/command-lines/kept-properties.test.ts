@@ -80,6 +80,11 @@ test("the API keeps them, unless the request is exact", async () => {
   expect(Object.values(values())).toEqual([null, null, null, null, null]);
 });
 
+test("a pair without a value does not count as the property", async () => {
+  await run("cib replace site", serializeCib(cluster.cib()).replace(' value="10s"', ""));
+  expect(valueOf("pause-tolerance")).toBe("10s");
+});
+
 test("a revert to a version without one keeps it", async () => {
   await run("property set two-node=");
   const version = epochText(cluster.cib().version);

@@ -7,7 +7,6 @@ import {
   type CibOperation,
   configurationOf,
   epochText,
-  keepProperties,
   mayReplaceProperties,
   parseXml,
   replaceOperation,
@@ -20,6 +19,7 @@ import { isSameEpoch } from "@quorate/replica";
 import {
   type SimulatedReplica,
   admitCibOperation,
+  admitKeptProperties,
   fenceRequest,
   simulatedReplica,
   stoppedFenceRequest,
@@ -59,7 +59,10 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
       const { root } = replica.cib;
       const { result } = valid.value;
       const keeps = result !== null && !exact && mayReplaceProperties(asked);
-      const kept = keeps ? keepProperties(root, result.root) : null;
+      const admitted = keeps ? admitKeptProperties(replica, result) : null;
+      if (admitted?.ok === false)
+        throw new QuorateError("QUORATE_CIB_INVALID", admitted.error.join("\n"));
+      const kept = admitted?.value ?? null;
       const operation =
         kept === null || kept.root === result?.root
           ? asked
