@@ -1,6 +1,5 @@
 /** Refuses a standby or a ban that would leave a running service without a node. */
 import {
-  type DocumentPair,
   type XmlElement,
   attribute,
   children,
@@ -13,8 +12,13 @@ import type { ChangeHost, ChangeRequest, Prepared } from "./change.ts";
 import { refuse } from "./refusal.ts";
 
 /** Returns the nodes that the change puts into standby, or from which it bans a resource. */
-export function withdrawnNodes({ before, after }: DocumentPair): readonly string[] {
-  const known = withdrawalsIn(before);
+export function withdrawnNodes(
+  before: XmlElement,
+  { root: after, transient }: Pick<Prepared, "root" | "transient">,
+): readonly string[] {
+  const known = new Set(withdrawalsIn(before).keys());
+  // A transient attribute may have overridden the configured standby
+  for (const { node, name } of transient) if (name === "standby") known.delete(node);
   const added = [...withdrawalsIn(after)].filter(([key]) => !known.has(key));
   return [...new Set(added.map(([, node]) => node))];
 }
@@ -26,7 +30,7 @@ export async function refuseOutages(
   host: Pick<ChangeHost, "outages">,
 ): Promise<void> {
   if (!refusesOutages && refuses !== "mistakes") return;
-  const nodes = withdrawnNodes({ before: prepared.before.root, after: prepared.root });
+  const nodes = withdrawnNodes(prepared.before.root, prepared);
   if (nodes.length > 0) requireNoOutages((await host.outages?.(prepared, nodes)) ?? []);
 }
 

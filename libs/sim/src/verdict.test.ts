@@ -37,6 +37,13 @@ function listed(site: ScriptedSite): readonly string[] {
     .sort();
 }
 
+test("the standby of all nodes excuses an outage, although a witness is not in standby", () => {
+  const site = started({ resources: primitive("app"), world: { witnesses: ["n3"] } });
+  for (const node of ["n1", "n2"]) site.attribute(node, "standby", "on");
+  site.run(20_000);
+  expect([site.on("app"), listed(site)]).toEqual([[], []]);
+});
+
 test("an unrelated slow start does not hide the outage that a ping rule causes", () => {
   const site = duringSlowStart(primitive("app"), PING_RULE);
   for (const { name } of site.nodes) site.attribute(name, "pingd", "0");

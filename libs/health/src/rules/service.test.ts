@@ -250,6 +250,21 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     want: [STOPPED],
   },
   {
+    name: "a schedule keeps it off one node, and a forgotten ban off the other",
+    given: {
+      ...WEB,
+      constraints:
+        rule(SINCE + '<expression id="u" attribute="#uname" operation="eq" value="n2"/>') +
+        ban("cli-ban-web-on-n1", "web", "n1"),
+    },
+    want: [STOPPED],
+  },
+  {
+    name: "intended: a schedule keeps it off all nodes, whatever else bans it",
+    given: { ...WEB, constraints: rule(SINCE) + ban("cli-ban-web-on-n1", "web", "n1") },
+    want: [],
+  },
+  {
     name: "intended: it expects no failover, and its only node is in standby",
     given: {
       nodes: "n1 n2!",

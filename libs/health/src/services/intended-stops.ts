@@ -4,7 +4,14 @@
  * unmanage a resource stops nothing, so it is no such request either. Bans and the standby of some
  * nodes only say where a service may run: if they leave it no node, one was probably forgotten.
  */
-import { PREFER_TAG, type XmlElement, isTrue, parseScore, readMeta } from "@quorate/cib";
+import {
+  BAN_PREFIX,
+  PREFER_TAG,
+  type XmlElement,
+  isTrue,
+  parseScore,
+  readMeta,
+} from "@quorate/cib";
 import { isSameNode } from "@quorate/core";
 import {
   type Cluster,
@@ -38,13 +45,16 @@ export function hasTargetRole(leaf: Resource, role: "Stopped" | "Unpromoted"): b
   return leaf.targetRole === role || readMeta("target-role", leaf.meta.get("target-role")) === role;
 }
 
+/** True if all nodes that can run resources are in standby, or all in maintenance. */
+export function areAllWithdrawn({ nodes }: Cluster, witnesses: readonly string[]): boolean {
+  const members = nodes.filter(({ kind, name }) => kind === "member" && !witnesses.includes(name));
+  return members.every(isStandbyRequested) || members.every(({ maintenance }) => maintenance);
+}
+
 export function isStopIntended(cluster: Cluster, leaf: Resource): boolean {
   const { stopAllResources, isClusterStopping = false } = cluster.options;
   if (stopAllResources || isClusterStopping || cluster.locks.has(leaf)) return true;
   if (lineageOf(leaf).some((one) => hasTargetRole(one, "Stopped"))) return true;
-  const members = cluster.nodes.filter(({ kind }) => kind === "member");
-  if (members.every(isStandbyRequested) || members.every(({ maintenance }) => maintenance))
-    return true;
   if (isSuspended(cluster, leaf)) return true;
   const isSurplus = cluster.nodes.some((node) => isFull(leaf, node));
   return (isSurplus || mayLackNode(leaf)) && hasNoNodeByRequest(cluster, leaf);
@@ -57,10 +67,12 @@ function isSuspended(cluster: Cluster, leaf: Resource): boolean {
   const bans = nodes.flatMap((node) => bansOn(leaf, node));
   if (bans.some(({ source }) => source === "ticket")) return true;
   const isAdmitted = nodes.some(({ index }) => leaf.scores.has(index));
-  const deciding = isAdmitted
-    ? bans.flatMap(({ id }) => locationNamed(cluster, id) ?? [])
-    : locationsOf(cluster, leaf);
-  return deciding.some((one) => isSchedule(cluster, one));
+  if (!isAdmitted) return locationsOf(cluster, leaf).some((one) => isSchedule(cluster, one));
+  // A schedule for some nodes does not excuse the ban that a move has left on another
+  const isOnlyMovedOff = (node: Node): boolean =>
+    leaf.scores.has(node.index) && bansOn(leaf, node).every(({ id }) => id.startsWith(BAN_PREFIX));
+  const deciding = bans.flatMap(({ id }) => locationNamed(cluster, id) ?? []);
+  return deciding.some((one) => isSchedule(cluster, one)) && !nodes.some(isOnlyMovedOff);
 }
 
 /** A fence device serves no client, and `expect-failover=false` allows a stop with the node. */

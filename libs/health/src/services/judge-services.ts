@@ -36,10 +36,15 @@ import { strandedResources } from "./stranded-resources.ts";
  */
 const HANA_WORKER_SCORES: readonly number[] = [-10_000, -12_200];
 
-export function judgeServices(decision: Decision & Partial<RecoveryOutlook>): readonly Shortfall[] {
+export function judgeServices(
+  decision: Decision & Partial<RecoveryOutlook> & { readonly witnesses?: readonly string[] },
+): readonly Shortfall[] {
   const cluster = workingStateOf(decision);
   const stuckKeys = new Set(decision.stuckWarnings?.map(({ key }) => key));
-  const found = withRecovery([...shortfallsOf(cluster, stuckKeys)], decision);
+  const found = withRecovery(
+    [...shortfallsOf(cluster, stuckKeys, decision.witnesses ?? [])],
+    decision,
+  );
   const lasting = Map.groupBy(
     found.filter(({ awaits }) => awaits?.isPlanned !== true),
     ({ resource }) => resource,
@@ -49,8 +54,12 @@ export function judgeServices(decision: Decision & Partial<RecoveryOutlook>): re
   return [...found, ...barredNodes(cluster, isReported)];
 }
 
-function* shortfallsOf(cluster: Cluster, stuckKeys: ReadonlySet<string>): Iterable<Shortfall> {
-  const outages = outagesOf(cluster, stuckKeys);
+function* shortfallsOf(
+  cluster: Cluster,
+  stuckKeys: ReadonlySet<string>,
+  witnesses: readonly string[],
+): Iterable<Shortfall> {
+  const outages = outagesOf(cluster, stuckKeys, witnesses);
   const stranded = strandedResources(cluster);
   for (const top of cluster.resources) {
     const unwatched = stranded.get(top) ?? [];

@@ -19,6 +19,7 @@ import {
 } from "@quorate/scheduler";
 import type { Shortfall } from "./shortfall.ts";
 import {
+  areAllWithdrawn,
   isBannedByFault,
   isDemotionIntended,
   isNoPrimaryIntended,
@@ -48,6 +49,7 @@ const MANDATORY = ORDER.runnableLeft | ORDER.asymmetrical | ORDER.oneOrMore;
 export function outagesOf(
   cluster: Cluster,
   stuckKeys: ReadonlySet<string>,
+  witnesses: readonly string[],
 ): ReadonlyMap<Resource, Shortfall> {
   const leaves = leavesOfAll(cluster.resources).filter(({ orphan }) => !orphan);
   const shared = [...Map.groupBy(leaves, ({ configId }) => configId).values()].flatMap(dutiesOf);
@@ -57,7 +59,10 @@ export function outagesOf(
   if (open.length === 0) return new Map();
   const needs = needsAmong(cluster, open);
   const unmet = open.filter(({ state }) => state !== "planned");
-  const intended = new Set(unmet.filter((duty) => isIntended(cluster, duty)));
+  const isIdle = areAllWithdrawn(cluster, witnesses);
+  const intended = new Set(
+    unmet.filter((duty) => (isIdle && duty.task === "start") || isIntended(cluster, duty)),
+  );
   for (let size = 0; size < intended.size;) {
     size = intended.size;
     for (const duty of unmet)

@@ -46,6 +46,8 @@ export interface Plan extends Decision, RecoveryOutlook {
   readonly heldProbes: readonly OperationAction[];
   /** The resources that are pinned because their placement does not settle. */
   readonly cycling: readonly ResourceId[];
+  /** The nodes that only vote, and so need no standby. */
+  readonly witnesses: readonly NodeName[];
   /** Empty unless the facts ask for them. */
   readonly looks: readonly LookSet[];
 }
@@ -169,6 +171,7 @@ function planOf(draft: Draft): Plan {
     nextTries: nextTries(draft),
     triedResources: triedResources(draft),
     avoidedNodes: avoidedNodes(draft),
+    witnesses: draft.facts.witnesses,
     looks: draft.facts.needsLooks ? planLooks(graph, draft) : [],
   };
 }

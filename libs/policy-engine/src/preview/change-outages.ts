@@ -3,7 +3,13 @@ import { type Cib, effectiveMeta, readMeta } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { judgeServices } from "@quorate/health";
 import { changeNodeState, transientAttributes, withTransientAttributes } from "@quorate/replica";
-import { type Decision, type Placements, placementsOf, withNodeDown } from "@quorate/scheduler";
+import {
+  type Decision,
+  type Placements,
+  nodesOf,
+  placementsOf,
+  withNodeDown,
+} from "@quorate/scheduler";
 import { outagesBetween } from "../explain/node-loss.ts";
 import { OutageExplainer } from "../explain/outage-causes.ts";
 import { namesText } from "../explain/readiness-report.ts";
@@ -30,13 +36,17 @@ export function changeOutages(before: Cib, nowMs: number, change: Withdrawal): r
   const present = planTransition(before, nowMs, "none");
   const { last } = settle(change.transient.reduce(withoutAttribute, change.after), nowMs);
   const [was, is] = [placementsOf(present, []), placementsOf(last, [])];
-  const following = followersOfPromotions(last, was, is);
+  const following = followersOfAttributes(last, was, is);
   const outages = outagesBetween(was, is).filter(
     ({ resource }) =>
       !following.has(resource) &&
       readMeta("expect-failover", effectiveMeta(before, resource, "expect-failover")),
   );
   if (outages.length === 0) return [];
+  if (present.state.nodes.every(({ name }) => [...nodes, ...present.witnesses].includes(name))) {
+    const all = namesText(outages.map(({ resource }) => resource));
+    return [`${all} would have no node: the cluster has no other node`];
+  }
   // Without the withdrawn nodes, the remedy cannot be to undo the change
   const down = nodes.reduce((cib, node) => withNodeDown(node)(cib), before);
   const size = present.state.resources.length;
@@ -64,17 +74,20 @@ function withoutAttribute(cib: Cib, { node, name }: Withdrawal["transient"][numb
 }
 
 /**
- * Returns the services whose rules wait for an attribute that the agent of a new primary will set,
- * and their dependents. No simulation sets that attribute.
+ * Returns the services whose rules wait for an attribute that an agent will set once it has moved
+ * or is promoted, and their dependents. No simulation sets that attribute.
  */
-function followersOfPromotions(
+function followersOfAttributes(
   decision: Decision,
   was: Placements,
   is: Placements,
 ): ReadonlySet<ResourceId | null> {
-  const isSwitched = (id: ResourceId): boolean =>
-    is.get(id)?.promotedOn.some((node) => was.get(id)?.promotedOn.includes(node) === false) ===
-    true;
+  const isSwitched = (id: ResourceId): boolean => {
+    const [old, next] = [was.get(id), is.get(id)];
+    if (old === undefined || next === undefined) return false;
+    const hasMoved = !nodesOf(next).isSubsetOf(nodesOf(old));
+    return hasMoved || next.promotedOn.some((node) => !old.promotedOn.includes(node));
+  };
   const shortfalls = judgeServices(decision);
   const found = new Set(
     shortfalls.filter(({ awaits }) => awaits?.writers?.some(isSwitched)).map((one) => one.resource),

@@ -112,6 +112,8 @@ export interface Facts extends LedgerFacts {
   /** True for a plan that the DC will carry out, if all executors answer looks. */
   readonly needsLooks: boolean;
   readonly copies: readonly ListedCopy[];
+  /** See `witnessesIn`. The CIB shows them like nodes that have left. */
+  readonly witnesses: readonly NodeName[];
   /** For a confirming plan: the interruptions of the earlier ones. */
   readonly interrupted: readonly Interruption[];
   readonly lostRoles: readonly LostRole[];
@@ -140,6 +142,7 @@ const NO_FACTS: Facts = {
   featureLevel: FEATURE_LEVEL,
   needsLooks: false,
   copies: [],
+  witnesses: [],
   interrupted: [],
   lostRoles: [],
   lastPrimaries: [],

@@ -18,6 +18,7 @@ import { failureFacts } from "./failure-facts.ts";
 import { NO_LEDGER_FACTS, withFacts, withNodeOutOfReach } from "./facts.ts";
 import { type DcView, type LedgerState, ledgerFacts, roleFacts } from "./ledger-facts.ts";
 import { withStoppedNodes } from "../node-state/stopped-nodes.ts";
+import { witnessesIn } from "../node-state/witnesses.ts";
 import { withDeleted } from "./with-deleted.ts";
 import { withFormerOrders } from "./with-former-orders.ts";
 
@@ -48,6 +49,7 @@ export function editableInput(replica: InputState, dc: DcView | null = null): Ci
   const facts = {
     featureLevel,
     copies,
+    witnesses: witnessesIn(replica),
     ...ledgerFacts(replica, dc),
     ...roleFacts(replica),
     ...failureFacts(replica, dc?.skippedRetries),

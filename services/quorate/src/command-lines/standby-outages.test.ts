@@ -50,6 +50,7 @@ describe.each([
     const text = await exits(UNSAFE, line);
     expect(text).toMatch(OUTAGE);
     expect(text).toContain("Nothing was changed. To accept the outage, use --force");
+    expect(text).not.toContain("damage data");
     expect(cluster.nodesOf("db")).toEqual(["elm"]);
     await exits(0, `${line} --force`);
     expect(cluster.nodesOf("db")).toEqual([]);
@@ -95,6 +96,29 @@ location follow ip rule -inf: not_defined readable`);
   await cluster.client.setAttribute({ node: "elm", name: "readable", value: "1" });
   expect(cluster.nodesOf("ip")).toEqual(["elm"]);
   await exits(0, "node standby elm");
+});
+
+test("a service whose rule follows the attribute of a resource that moves is no outage", async () => {
+  cluster.load(`primitive mark ocf:pacemaker:attribute
+location home mark 100: elm
+primitive ip ocf:test:Service
+location follow ip rule -inf: not_defined opa-mark`);
+  await cluster.client.setAttribute({ node: "elm", name: "opa-mark", value: "1" });
+  expect(cluster.nodesOf("ip")).toEqual(["elm"]);
+  await exits(0, "node standby elm");
+});
+
+test.each([false, true])("a standby that was suspended counts, busy node: %s", async (isBusy) => {
+  cluster.load(`${DB}node elm attributes standby=on`);
+  await cluster.client.setAttribute({ node: "elm", name: "standby", value: "off" });
+  expect(cluster.nodesOf("db")).toEqual(["elm"]);
+  cluster.isBusy = isBusy;
+  expect(await exits(UNSAFE, "node standby elm")).toMatch(OUTAGE);
+});
+
+test("the standby of all nodes at once gives that as the cause", async () => {
+  const text = await exits(0, "pcs node standby --all");
+  expect(text).toContain("warning: db would have no node: the cluster has no other node");
 });
 
 test("of two standbys at the same time, the second is refused", async () => {

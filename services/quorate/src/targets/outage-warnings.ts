@@ -16,7 +16,7 @@ export async function predictOutages(
   { root, transient }: Change,
 ): Promise<readonly string[]> {
   // An agent's operation must not wait for this
-  const nodes = isRunByAgent(cli) ? [] : withdrawnNodes({ before: before.root, after: root });
+  const nodes = isRunByAgent(cli) ? [] : withdrawnNodes(before.root, { root, transient });
   if (nodes.length === 0) return [];
   const { changeOutages } = await import("@quorate/policy-engine");
   const change = { after: makeCib(root), transient, nodes };

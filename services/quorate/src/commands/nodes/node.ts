@@ -11,7 +11,7 @@ import { isQuorateError } from "@quorate/core";
 import { plural, textOfLines } from "@quorate/terminal";
 import type { NodeStatus } from "@quorate/wire";
 import { type Command, Option } from "commander";
-import { nodeIntent, requireNoOutages } from "@quorate/operations";
+import { nodeIntent, orRefusal, requireNoOutages } from "@quorate/operations";
 import type { Finding } from "@quorate/health";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
 import { twoNodesLeftAdvice } from "../bootstrap/two-nodes-advice.ts";
@@ -21,6 +21,7 @@ import { addLeaveCommands } from "./node-leave.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
 import { alignColumns } from "../../output/align-columns.ts";
 import { warnOfHolds } from "../../targets/hold-warnings.ts";
+import { failureOf } from "../../targets/local-host.ts";
 import { outagesWithout } from "../../targets/outage-warnings.ts";
 import { standbyWarnings } from "../../targets/replicated-copies.ts";
 
@@ -62,7 +63,8 @@ async function standby(
 ): Promise<number> {
   const warnings = await standbyWarnings(await cli.client(), name);
   const outages = force || forReboot === "yes" ? await outagesWithout(cli, name) : [];
-  if (!force) requireNoOutages(outages);
+  const checked = orRefusal(() => requireNoOutages(force ? [] : outages));
+  if (!checked.ok) throw failureOf(checked.error);
   let holds: readonly Finding[];
   if (forReboot === "yes") {
     const client = await cli.client();
