@@ -56,8 +56,6 @@ async function launch(guest = name, id = uuid) {
   return child;
 }
 
-let lastOutput = "";
-
 async function agent(action, settings = {}, resource = "vm") {
   const given = { config, CRM_meta_on_node: "n1", CRM_meta_timeout: "60000", ...settings };
   const env = {
@@ -72,7 +70,6 @@ async function agent(action, settings = {}, resource = "vm") {
   child.stdout.on("data", (text) => (output += text));
   const [code] = await once(child, "close");
   const cause = /quorate-failure: (.*)/.exec(output)?.[1];
-  lastOutput = output;
   return { code, cause, reason: /ocf-exit-reason:(.*)/.exec(output)?.[1] };
 }
 
@@ -164,10 +161,8 @@ test("validation names a missing disk, and a parameter that would be ignored", a
   fs.rmSync(join(root, "disk"));
   const reason = `${name} needs the disk ${root}/disk, which does not exist`;
   expect(await agent("start")).toEqual({ code: 5, reason });
-  expect(lastOutput).not.toContain("quorate-failure");
   fs.writeFileSync(config, fs.readFileSync(config, "utf8").replace(`${root}/disk`, "/dev/absent"));
-  await agent("start");
-  expect(lastOutput).toContain("quorate-failure: disk");
+  expect(await agent("start")).toMatchObject({ code: 5, cause: "disk" });
 });
 
 test("the hook admits only what the cluster has asked for, also after a reboot", async () => {
