@@ -55,6 +55,17 @@ test("a guest does not migrate to a rebooted host before its storage has started
   expect(site.dc.engine.replica.outbox.map(({ type }) => type)).not.toContain("node.resumed");
 });
 
+test.each(["n1", "n2", "n3"])("a guest that has crashed on %s restarts there", (node) => {
+  const site = new ScriptedSite({ resources: guest("vm"), constraints: prefer("vm", node, 50) });
+  site.need("the guest", () => site.on("vm").length > 0);
+  site.modify("constraints", prefer("vm", node, 0));
+  site.run(15_000);
+  site.node(node).agents.lose("vm");
+  const crashedMs = site.now;
+  site.run(40_000);
+  expect(site.changes(crashedMs)).toEqual([`stop vm@${node}`, `start vm@${node}`]);
+});
+
 test("a guest that starts elsewhere after a crash and a cleanup is not restarted", () => {
   const site = hosts();
   site.takesMs = ({ task }) => (task === "start" ? 12_000 : 50);

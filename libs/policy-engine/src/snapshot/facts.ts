@@ -119,6 +119,8 @@ export interface Facts extends LedgerFacts {
   readonly lostRoles: readonly LostRole[];
   /** The node on which each primitive was last promoted. */
   readonly lastPrimaries: readonly Place[];
+  /** The node on which each migratable resource that runs nowhere has crashed. */
+  readonly crashedGuests: readonly Place[];
   /** For a prediction: the starts that would fail, for a reason that the CIB does not show. */
   readonly failingStarts: readonly Place[];
   readonly serversOfDeadDisks: readonly ResourceId[];
@@ -146,6 +148,7 @@ const NO_FACTS: Facts = {
   interrupted: [],
   lostRoles: [],
   lastPrimaries: [],
+  crashedGuests: [],
   failingStarts: [],
   serversOfDeadDisks: [],
   retries: [],

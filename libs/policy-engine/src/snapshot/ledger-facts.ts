@@ -51,15 +51,20 @@ export function ledgerFacts(replica: LedgerState, dc: DcView | null = null): Led
   };
 }
 
-export function roleFacts({ notes }: LedgerState): Pick<Facts, "lostRoles" | "lastPrimaries"> {
+export function roleFacts({
+  notes,
+}: LedgerState): Pick<Facts, "lostRoles" | "lastPrimaries" | "crashedGuests"> {
   const lostRoles: LostRole[] = [];
   const lastPrimaries: Place[] = [];
-  for (const [resource, { stoppedAtMs, demotedAtMs = null, primaryNode }] of notes.lastRoles) {
+  const crashedGuests: Place[] = [];
+  for (const [resource, roles] of notes.lastRoles) {
+    const { stoppedAtMs, demotedAtMs = null, primaryNode, crashedOn } = roles;
+    if (crashedOn !== undefined) crashedGuests.push({ resource, node: crashedOn });
     if (stoppedAtMs !== null) lostRoles.push({ resource, role: "started", atMs: stoppedAtMs });
     if (demotedAtMs !== null) lostRoles.push({ resource, role: "promoted", atMs: demotedAtMs });
     if (primaryNode !== undefined) lastPrimaries.push({ resource, node: primaryNode });
   }
-  return { lostRoles, lastPrimaries };
+  return { lostRoles, lastPrimaries, crashedGuests };
 }
 
 function unreachableNodes(

@@ -70,6 +70,9 @@ export function noteCrash(
   const role = targetRc === OCF_EXIT.promoted ? "promoted" : "started";
   const mayMigrate = MIGRATABLE_META in operation.meta;
   crashed.set(key, { resource, node, role, callId, ...(mayMigrate && { mayMigrate }) });
+  const roles = replica.notes.lastRoles.get(resource);
+  if (mayMigrate && roles !== undefined)
+    replica.notes.lastRoles.set(resource, { ...roles, crashedOn: node });
 }
 
 /** Call after a command that may have ended holders without a result. */

@@ -14,7 +14,11 @@ import { configuredId, resourceIndex } from "./resource-index.ts";
 export function noteRole({ notes }: Replica, node: NodeName, result: OperationResult): void {
   const { resource, task, meta } = result.operation;
   const id = configuredId(resource);
-  const { primaryNode, ...known } = notes.lastRoles.get(id) ?? { stoppedAtMs: null };
+  const {
+    primaryNode,
+    crashedOn: _over,
+    ...known
+  } = notes.lastRoles.get(id) ?? { stoppedAtMs: null };
   const evidence = isFailure(result) ? "none" : evidenceOf(result);
   if (evidence === "none" || evidence === "stopped") return;
   if (evidence === "promoted")

@@ -94,6 +94,8 @@ export interface LastRoles {
   readonly demotedAtMs?: WallMs | null;
   /** The node of the last primary, until a plain copy starts on another one. */
   readonly primaryNode?: NodeName;
+  /** The node on which a migratable resource has crashed, until it runs again. */
+  readonly crashedOn?: NodeName;
 }
 
 /** The last failed start or promotion of a resource on a node. See failed-starts.ts. */

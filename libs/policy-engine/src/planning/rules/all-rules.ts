@@ -15,6 +15,7 @@ import { holdDepartures } from "./departures.ts";
 import {
   avoidFailedTargets,
   followFailedMigrations,
+  preferCrashSites,
   searchVanishedGuests,
 } from "./failed-migrations.ts";
 import { bansOfFailingStarts } from "./failing-starts.ts";
@@ -56,6 +57,7 @@ export const FACT_RULES: readonly FactRule[] = [
   bansAfterDeadDisks,
   overlookBegunRetries,
   preferFormerPrimaries,
+  preferCrashSites,
   suspendPingCycles,
 ];
 

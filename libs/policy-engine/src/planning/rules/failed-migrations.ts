@@ -5,11 +5,11 @@
 import { INFINITY_SCORE, leasedMoves } from "@quorate/cib";
 import { INTERIM_META, type Interim, MIGRATABLE_META, isProbe } from "@quorate/executor";
 import { usesOf } from "@quorate/interlock";
-import { type Resource, leavesOf, workingStateOf } from "@quorate/scheduler";
+import { type Amendment, type Resource, leavesOf, workingStateOf } from "@quorate/scheduler";
 import type { Graph } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
 import type { FailedDeparture, Place } from "../../snapshot/facts.ts";
-import type { Draft, Restriction, Ruling } from "./rule.ts";
+import type { Draft, Restriction, Ruling, Snapshot } from "./rule.ts";
 
 /** Tells the agent that no other node may run the guest. Unlike the DC's marks, the agent sees it. */
 const SOLE_COPY = { sole_copy: "true" };
@@ -85,6 +85,15 @@ export function searchVanishedGuests({ actions }: Graph, { facts, decision }: Dr
         .map(({ id }) => ({ action: id, meta: { [INTERIM_META]: "probes" satisfies Interim } })),
     );
   return { marks: [...labels, ...ends] };
+}
+
+/** The search ends the guest's stickiness, but its node may have state that the others lack. */
+export function preferCrashSites({ facts }: Snapshot): readonly Amendment[] {
+  return facts.crashedGuests.map((place) => ({
+    ...place,
+    kind: "prefer",
+    reason: "it ran there until it crashed",
+  }));
 }
 
 function pausing({ facts, nowMs, unrestricted }: Draft): readonly FailedDeparture[] {
