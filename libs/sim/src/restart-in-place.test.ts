@@ -238,7 +238,10 @@ describe("when quorum returns", () => {
       expect(activeOn(n1.engine!.replica, "g0-fs")).toEqual(["n1"]);
       fail("g0-fs");
       stage.run(RESTART_MS);
-      expect([failCount("g0-fs"), running()]).toEqual(["3", GROUP]);
+      // The failures without quorum count towards the three after which the group moves
+      const hosts = [n1, n2].map(({ active }) => GROUP.filter((resource) => active.has(resource)));
+      const wanted = how === "the peer boots" ? [[], GROUP] : [GROUP, []];
+      expect([failCount("g0-fs"), hosts]).toEqual(["3", wanted]);
     },
   );
 

@@ -4,9 +4,19 @@ import { World } from "./world.ts";
 
 const STEP_MS = 20;
 const RESOURCES = ["g0-ip", "g0-fs", "g1-ip", "g1-fs"];
+/** With another node, g0 would move after its third failure: see restart-loops.test.ts. */
+const ONLY_ON_N1 = ["n2", "n3"]
+  .map((node) => `<rsc_location id="not-${node}" rsc="g0" node="${node}" score="-INFINITY"/>`)
+  .join("");
 
 class Flapping {
-  readonly world = new World({ seed: 7, nodes: 3, groups: 2, mutation: null });
+  readonly world = new World({
+    seed: 7,
+    nodes: 3,
+    groups: 2,
+    mutation: null,
+    edit: (cib) => cib.replace("</constraints>", `${ONLY_ON_N1}$&`),
+  });
   /** The virtual times, in seconds, at which the resource g0-fs started. */
   readonly starts: number[] = [];
   dies = false;

@@ -281,11 +281,17 @@ test.each([
 
 test("the judge imports no code of the product", () => {
   const folder = new URL(".", import.meta.url);
-  const imported = readdirSync(folder)
-    .filter((name) => !name.endsWith(".test.ts"))
-    .map((name) => readFileSync(new URL(name, folder), "utf8"))
-    .flatMap((text) => [...text.matchAll(/^import (?!type )[^;]* from "(?!\.\/)(.*)";/gm)]);
-  expect(imported.map(([, path]) => path)).toEqual(["../../checks/violation.ts"]);
+  const imported = readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".ts") && !name.endsWith(".test.ts"))
+    .map((name) => new URL(name, folder))
+    .flatMap((file) =>
+      [...readFileSync(file, "utf8").matchAll(/^import (?!type )[^;]* from "(.*)";/gm)]
+        .map(([, path]) => path!)
+        .filter(
+          (path) => !path.startsWith(".") || !new URL(path, file).href.startsWith(folder.href),
+        ),
+    );
+  expect(imported).toEqual(["../../checks/violation.ts"]);
 });
 
 test("every exception has its input for crm_simulate", () => {
