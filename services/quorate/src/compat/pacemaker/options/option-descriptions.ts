@@ -66,14 +66,16 @@ export const META_DESCRIPTIONS: Descriptions = {
   "failure-domains": "The rooms or racks with which this fence device or storage fails",
   "powered-by-target": "Whether this fence device loses power with its target, as a BMC does",
   "expect-failover": "Whether `quorate readiness` requires that it can run on another node",
-  "failure-timeout": "How long after the last failure the fail count is cleared; 0 never",
+  "failure-timeout":
+    "How long after the last failure the fail count is cleared; 0 never. Any other value turns off retries",
   "globally-unique": "Of a clone: the instances are not interchangeable",
   interleave: "Of a clone: order each instance only after the other clone's instance on its node",
   "is-managed": "Let the cluster start and stop the resource",
   maintenance: "Neither start, stop nor monitor the resource",
   "master-max": "The former name of promoted-max",
   "master-node-max": "The former name of promoted-node-max",
-  "migration-threshold": "How many failures on a node ban the resource from it",
+  "migration-threshold":
+    "How many failures on a node ban the resource from it. Any value turns off retries, and the move of a daemon that keeps dying",
   "multiple-active": "What to do if the resource is found running on several nodes",
   notify: "Of a clone: notify the instances before and after each change of another instance",
   ordered: "Of a group or clone: start the members one after the other",
