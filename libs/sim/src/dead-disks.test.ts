@@ -1,18 +1,24 @@
 /** Tests when a PVFS2 server is held because its disk has died, and when it is not. */
 import { describe, expect, test } from "vitest";
 import { conditionsOn } from "./checks/conditions.ts";
-import { group, prefer } from "./directed/scripted-cib.ts";
+import { beside, clone, group, order, prefer } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 
 const MINUTE_MS = 60_000;
 const NODES = ["n1", "n2", "n3"];
-const GROUP = group("g", "ip", "fs", "server").replace(/(id="server".*?)Simulated/, "$1PVFS2");
+const ISCSI = {
+  resources: clone("iscsi", { interleave: true }),
+  constraints: order("iscsi-clone", "g") + beside("g", "iscsi-clone"),
+};
 
 /** The server runs on n1. The nodes in `site.dead` cannot read its disk. */
-function running() {
+function running({ providers = ["ip", "fs"], resources = "", constraints = "" } = {}) {
+  const members = group("g", ...providers, "server")
+    .replace(/(id="server".*?)Simulated/, "$1PVFS2")
+    .replaceAll(/(<primitive id="(?:fs|meta)".*?)Simulated/g, "$1Filesystem");
   const site = new ScriptedSite({
-    resources: GROUP,
-    constraints: prefer("g", "n1", 50) + prefer("g", "n2", 20),
+    resources: members + resources,
+    constraints: prefer("g", "n1", 50) + prefer("g", "n2", 20) + constraints,
   });
   site.dead = [];
   site.failing = () => false;
@@ -24,10 +30,24 @@ function running() {
       : null;
   };
   site.world.causeOf = ({ resource, task }) =>
-    resource === "fs" && task === "start" ? "disk" : null;
+    ["fs", "iscsi"].includes(resource) && task === "start" ? "disk" : null;
   site.need("the server", () => site.on("server").length > 0);
   site.run(15_000);
   return site;
+}
+
+function cutIscsi(site, nodes) {
+  site.failing = ({ resource, task, node }) =>
+    resource === "iscsi" &&
+    nodes.includes(node) &&
+    (task === "start" || (task === "monitor" && site.on(resource).includes(node)));
+}
+
+/** Leaves the server on n3, and failed starts on the other nodes. */
+function bootBeforeArray(site) {
+  powerCycleBeforeArray(site);
+  expectNoHold(site);
+  expect(site.on("server")).toEqual(["n3"]);
 }
 
 const isRaised = (site) =>
@@ -107,6 +127,66 @@ describe("a disk that dies under its server, and that no node can read", () => {
     expectHoldAfterReturn(site);
   });
 
+  test("holds it if its monitor has failed while there was no quorum", () => {
+    const site = running();
+    for (const name of ["n2", "n3"]) site.node(name).powerOff();
+    site.dead = NODES;
+    site.run(MINUTE_MS);
+    expect(site.on("server")).toEqual([]);
+    for (const name of ["n2", "n3"]) site.node(name).powerOn();
+    site.run(40_000);
+    expect(isRaised(site)).toBe(true);
+    expectHoldAfterReturn(site);
+  });
+
+  test.each([
+    ["without a cause", () => null],
+    ["with a timeout on the last node", (node) => (node === "n3" ? "timeout" : "disk")],
+  ])("holds it if the mounts fail %s", (_, causeOn) => {
+    const site = running();
+    site.world.causeOf = ({ resource, task }) =>
+      resource === "fs" && task === "start" ? causeOn(site.on("ip")[0]) : null;
+    site.dead = NODES;
+    site.need("the condition", () => isRaised(site), 15_000, 500);
+    site.run(1_000);
+    site.cleanup("g");
+    expectHoldAfterReturn(site);
+  });
+
+  test("holds it if only the server has noticed, and its other disk is mounted again", () => {
+    const site = running({ providers: ["ip", "meta", "fs"] });
+    site.failing = ({ resource, task, node }) =>
+      task === "start" && (resource === "fs" || (resource === "server" && node === "n1"));
+    site.node("n1").agents.lose("server");
+    site.need("the condition", () => isRaised(site), 15_000, 500);
+    expectHoldAfterReturn(site);
+  });
+
+  test("holds it if the disk's monitor fails while the crashed server starts again", () => {
+    const site = running();
+    const sinceMs = site.now;
+    site.takesMs = ({ resource, task }) => (`${task} ${resource}` === "start server" ? 15_000 : 50);
+    site.node("n1").agents.lose("server");
+    site.need("the restart", () => site.changes(sinceMs).includes("start server@n1"));
+    site.dead = NODES;
+    site.need("the condition", () => isRaised(site), 30_000, 500);
+  });
+
+  test("holds it if a cloned provider has failed everywhere", () => {
+    const site = running(ISCSI);
+    cutIscsi(site, NODES);
+    site.run(MINUTE_MS);
+    expectHoldAfterReturn(site);
+  });
+
+  test("holds it if old failures have kept the other nodes from being tried", () => {
+    const site = running();
+    bootBeforeArray(site);
+    site.dead = NODES;
+    site.run(MINUTE_MS);
+    expectHoldAfterReturn(site);
+  });
+
   test("lets the held group move, and stop", () => {
     const site = running();
     site.dead = NODES;
@@ -149,6 +229,52 @@ describe("nothing is held", () => {
     site.dead = NODES;
     site.run(3 * MINUTE_MS);
     site.dead = [];
+    expectNoHold(site);
+  });
+
+  test("after a dead path, if a cleanup lets a node with an old failure read the disk", () => {
+    const site = running();
+    bootBeforeArray(site);
+    site.dead = ["n3"];
+    site.run(MINUTE_MS);
+    expect([site.on("server"), isRaised(site)]).toEqual([[], false]);
+    site.cleanup("g");
+    expectNoHold(site);
+    expect(site.on("server")).toEqual(["n1"]);
+  });
+
+  test("when a cloned provider returns to the node that the server has left", () => {
+    const site = running(ISCSI);
+    cutIscsi(site, ["n1"]);
+    site.run(MINUTE_MS);
+    const sinceMs = site.now;
+    cutIscsi(site, []);
+    site.cleanup("iscsi-clone", "n1");
+    site.run(10_000);
+    expect(site.changes(sinceMs)).toEqual(["start iscsi@n1"]);
+    expectNoHold(site);
+  });
+
+  test("when a cloned provider returns while the server is moving", () => {
+    const site = running(ISCSI);
+    site.takesMs = ({ resource, task }) => (`${task} ${resource}` === "start fs" ? 15_000 : 50);
+    const sinceMs = site.now;
+    cutIscsi(site, ["n1"]);
+    site.need("the move", () => site.changes(sinceMs).includes("start fs@n2"));
+    site.run(2_000);
+    cutIscsi(site, []);
+    site.cleanup("iscsi-clone", "n1");
+    expectNoHold(site);
+  });
+
+  test("by a server that could not start on a healthy disk", () => {
+    const site = running();
+    site.failing = ({ resource, task }) => resource === "server" && task === "start";
+    site.node("n1").agents.lose("server");
+    site.run(30_000);
+    expect(site.on("server")).toEqual([]);
+    site.failing = () => false;
+    powerCycleBeforeArray(site);
     expectNoHold(site);
   });
 

@@ -20,6 +20,7 @@ import { attributeEvents } from "../events/attribute-events.ts";
 import { isForgottenMonitor } from "../state/cleaned-history.ts";
 import { forgetClearedFailure } from "../state/cleared-failures.ts";
 import type { Command } from "../state/command.ts";
+import { noteDeadDisks } from "../state/dead-disks.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import {
   failedResource,
@@ -80,6 +81,7 @@ function applyResult(
   atMs: WallMs,
 ): EventDraft[] {
   const { resource, task, intervalMs } = result.operation;
+  noteDeadDisks(replica, node, result);
   if (result.status !== "cancelled" && isForgottenMonitor(replica, node, result)) return [];
   recordLedgerResult(replica, node, result);
   if (result.status === "cancelled") {

@@ -33,6 +33,7 @@ import { noteLostCopies } from "../state/lost-copies.ts";
 import { forgetMachines, recordMachine, recordOtherMachines } from "../state/node-machines.ts";
 import { reasonFields } from "../state/node-reason.ts";
 import type { Command, LostNode } from "../state/command.ts";
+import { noteDeadDisksInHistory } from "../state/dead-disks.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import {
   hasFailCount,
@@ -158,6 +159,7 @@ export function applyJoined(
     reportSequence: rejoined ? record.reportSequence : 0,
     ...(replica.featureLevel >= SHORT_CLAIM_LEVEL && { hasWholeHistory: true }),
   });
+  noteDeadDisksInHistory(replica, node, current.history);
   recordClaim(replica, node, { history: command.history, current: current.history, inProgress });
   const failures = takeUnreportedFailures(replica, node, current.history).map((failure) => {
     noteResult(replica, failure, { node, atMs, failed: true });

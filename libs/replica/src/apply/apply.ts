@@ -16,7 +16,6 @@ import { applyTransitionEnded, applyTransitionStarted } from "./apply-transition
 import { applyJoined, applyView } from "./apply-view.ts";
 import { recordRevision } from "../state/cib-history.ts";
 import type { Command, CommandOutcome } from "../state/command.ts";
-import { noteDeadDisks } from "../state/dead-disks.ts";
 import { updateDeletions } from "../state/deletions.ts";
 import { failCountEvents } from "../events/attribute-events.ts";
 import { applyLetters, keepDeadLetter } from "../events/dead-letters.ts";
@@ -57,7 +56,6 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
   pruneStagedPatches(replica);
   updateDeletions(replica, command);
   updateNotes(replica, command, cib);
-  if (error === null) noteDeadDisks(replica, command, cib);
   // Remember each request's outcome, so that a duplicate gets the same answer. The exception is a
   // rejected initial CIB, which may be fixed and proposed again.
   if (requestId !== null && (requestId !== INITIAL_CIB_REQUEST || error === null))
