@@ -225,6 +225,7 @@ export type { GuestRecord } from "./resource-state/guest-records.ts";
 export {
   acceptGuest,
   hasSoleState,
+  judgeBoot,
   judgeEnd,
   judgeFind,
   judgeRun,

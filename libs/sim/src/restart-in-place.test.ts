@@ -208,6 +208,20 @@ describe("a restart in place", () => {
     },
   );
 
+  test("tells the agent of a start that there is no quorum", () => {
+    const { stage, fail } = alone();
+    const { checker } = stage.world;
+    const spawned = checker.spawned.bind(checker);
+    const told: string[] = [];
+    checker.spawned = (node, request) => {
+      const { task, meta } = request.operation;
+      if (meta["without_quorum"] === "true") told.push(task);
+      spawned(node, request);
+    };
+    fail("g0-fs");
+    expect(told).toEqual(["start"]);
+  });
+
   test("stops nothing if the executor ignores the requests of a restart", () => {
     const { n1, steps, fail } = alone();
     const { loop } = n1.services.executor!;

@@ -4,7 +4,8 @@
 # The protocol is described in services/policy-engine/src/calls/guest-calls.ts.
 use strict;
 
-our ($LIBRARY, $RUN, $OCF_ERR_GENERIC, $OCF_ERR_INSTALLED, $is_library, $ATTRIBUTES);
+our ($LIBRARY, $RUN, $OCF_ERR_GENERIC, $OCF_ERR_INSTALLED, $OCF_ERR_CONFIGURED);
+our ($is_library, $ATTRIBUTES);
 my $STEP_MS = 5_000;
 my $START_MS = 20_000;
 # With less time left, an action ends without its report.
@@ -18,48 +19,86 @@ sub permit_start {
     my %tpm = tpm_report($guest, \&restore_state);
     finish($OCF_ERR_GENERIC, "the state of the TPM cannot be read: $@") if $tpm{tpm} eq 'unknown';
     # Without quorum, the last run here is not on record
-    my @unrecorded = disk_fields(disk => last_definition());
-    my $answer = ask_cluster('start', %tpm, disk_fields(defined => $guest), @unrecorded);
+    my $last = last_run(own_key());
+    my @fields = (%tpm, disk_fields(defined => $guest), end_fields($last));
+    my $answer = ask_cluster('start', @fields, local => manager_says('without_quorum'));
     # Unlike $OCF_ERR_CONFIGURED, this lets the cluster try a host that has what this one lacks
     finish($OCF_ERR_INSTALLED, $answer->{held}, 'refusal') if $answer->{held};
     finish($OCF_ERR_GENERIC, "the cluster's record cannot be read: $answer->{error}")
         if $answer->{error};
+    refuse_abandoning($last) if $answer->{unrecorded};
     return if $tpm{tpm} ne 'present';
     # All copies of the state must be outdated before the guest can change it
-    begin_run('starting');
-    my $failure = report('runs', $guest, \%tpm, disk_fields(disk => $guest));
+    keep_last_run(own_key(), $guest, 'seen');
+    bounded(sub { store_private(unused_tpm_file(), state_content(tpm_of($guest))) });
+    my $failure = report('boots', $guest, \%tpm, disk_fields(disk => $guest))->{error};
     finish($OCF_ERR_GENERIC, "the state of the TPM cannot be recorded: $failure")
         if $failure && !$answer->{is_sole_state};
 }
 
-sub record_run {
-    my ($process) = @_;
-    begin_run($process->{pid});
-    my $live = live_definition($process->{name}) // return;
-    my %tpm = tpm_report($live, \&restore_state);
-    my $failure = report('runs', $live, \%tpm, disk_fields(disk => $live));
-    log_line("the disks are not recorded: $failure") if $failure;
+# Until the cluster keeps records, no other host knows of these writes. So none may be tried.
+sub refuse_abandoning {
+    my @disks = abandoned_disks($_[0]) or return;
+    finish($OCF_ERR_CONFIGURED, "its definition lacks @{[ join ', ', @disks ]}, which the guest "
+        . 'has last written to. Put that into the XML file on every host, or give up those writes '
+        . 'by deleting ' . join(' and ', last_files(own_key())) . '. Then clean up', 'refusal');
 }
 
-# Call when the guest has no process. Reports what has changed since the last monitor.
+# Returns the disks of the last run that the definition lacks, unless they have been superseded.
+sub abandoned_disks {
+    my ($last) = @_;
+    return () if !$last;
+    my %is_written = map { $_ => 1 } written_disks($last->{element});
+    my @defined = definition()->{error} ? () : written_disks(definition()->{element});
+    my @replaced = grep { !delete $is_written{$_} } @defined;
+    return () if !%is_written;
+    # A merge, or a run on another host, has written to the image below
+    my @below = @replaced ? @replaced : @defined;
+    return () if bounded(sub { print grep { -f && (stat _)[9] > $last->{noted_at} } @below });
+    return sort keys %is_written;
+}
+
+sub record_run {
+    my ($process) = @_;
+    unlink unused_tpm_file();
+    my $live = live_definition($process->{name}) // return;
+    note_run(own_key(), $live) or log_line("the definition of this run is not kept: $!");
+    my %tpm = tpm_report($live, \&restore_state);
+    my $answer = report('runs', $live, \%tpm, disk_fields(disk => $live));
+    return log_line("the disks are not recorded: $answer->{error}") if $answer->{error};
+    # The guest may have ended meanwhile
+    note_run(own_key(), $live, 'seen') if !$answer->{unrecorded} && open_run(own_key());
+}
+
+# Call when the guest has no process. Reports a run here whose end is not on record yet.
 sub record_end {
-    return if !-e run_file();
-    my $last = last_definition();
+    # libvirt removes the status only after the hook has seen the end
+    my ($status) = open_run(own_key()) ? map { live_definition($_) // () } guest_names() : ();
+    close_run(own_key(), $status);
+    report_end(last_run(own_key()) // return);
+}
+
+sub report_end {
+    my ($last) = @_;
     my $guest = $last // definition();
     # libvirt may still delete the state, and a new stamp with it
     my $is_settled = !tpm_of($guest) || (left_ms() > $LEFT_MS_MIN && await_shut_off($guest));
     my %tpm = $is_settled ? tpm_report($guest, \&restore_state) : (tpm => 'unknown');
-    my $failure = report('ended', $guest, \%tpm, disk_fields(disk => $last));
-    return log_line("the disks are not recorded: $failure") if $failure;
-    forget_run();
+    my @unused = $is_settled && is_tpm_unused($guest) ? (unused => 1) : ();
+    my $answer = report('ended', $guest, \%tpm, end_fields($last), @unused);
+    return log_line("the disks are not recorded: $answer->{error}") if $answer->{error};
+    unlink unused_tpm_file();
+    my @abandoned = $answer->{unrecorded} ? abandoned_disks($last) : ();
+    forget_run(own_key()) if !@abandoned;
     copy_tpm($guest) if $is_settled;
 }
 
-# Call when the guest has no process. The cluster may never have seen it run.
+# Call when the guest has no process. The cluster may never have seen it run, or never seen it end.
 sub record_stopped_tpm {
     my $guest = definition();
     return if !tpm_of($guest);
-    ask_cluster('found', tpm_report($guest, \&restore_state));
+    my $answer = ask_cluster('found', tpm_report($guest, \&restore_state));
+    report_end() if defined $answer->{renew} && !last_run(own_key());
 }
 
 # Returns when the guest last began to run on another host, in seconds, or 0.
@@ -73,31 +112,20 @@ sub copy_tpm {
     bounded(sub { save_state($tpm) }) // log_line($@);
 }
 
-sub run_file {
-    return "$RUN/" . own_key() . '.run';
+sub unused_tpm_file {
+    return "$RUN/" . own_key() . '.tpm';
 }
 
-sub last_file {
-    return "$RUN/" . own_key() . '.last';
+# True after a start that has failed without changing the state.
+sub is_tpm_unused {
+    my $tpm = tpm_of($_[0]) // return 0;
+    my $before = slurp(unused_tpm_file()) or return 0;
+    return bounded(sub { print state_content($tpm) eq $before });
 }
 
-sub begin_run {
-    my ($pid) = @_;
-    return if (slurp(run_file()) // '') eq $pid;
-    unlink last_file();
-    store(run_file(), $pid) or log_line("$RUN: $!");
-}
-
-sub forget_run {
-    unlink run_file(), last_file();
-}
-
-# Returns the definition with which the unreported run has ended, or undef.
-sub last_definition {
-    return undef if !-e run_file();
-    # libvirt removes the status only after the hook has saved it
-    my ($status) = map { live_definition($_) // () } guest_names();
-    return eval { parse_domain(slurp(last_file()) // '') } // $status;
+sub end_fields {
+    my ($last) = @_;
+    return disk_fields(disk => $last), $last && $last->{is_unseen} ? (unseen => 1) : ();
 }
 
 sub disk_fields {
@@ -115,18 +143,20 @@ sub tpm_report {
     return @facts;
 }
 
-# Renews the stamp if the cluster asks for it. Returns the reason of a failure, or undef.
+# Renews the stamp if the cluster asks for it. Returns as `ask_cluster` does.
 sub report {
     my ($task, $guest, $tpm, @disks) = @_;
     push @disks, disk_fields(defined => definition()->{error} ? $guest : definition())
         if $guest->{element};
     my $answer = ask_cluster($task, %$tpm, @disks);
-    my $floor = $answer->{renew} // return $answer->{error};
+    my $floor = $answer->{renew} // return $answer;
+    # A run outranks a simultaneous end on another host, and by the clock, a deleted record
+    ($floor) = sort { $b <=> $a } $floor + 1, time() if $task ne 'ended';
     my %renewed = tpm_report($guest, sub { renew_stamp($_[0], $floor) });
-    my $failure = $renewed{tpm} eq 'unknown' ? $@ : undef;
+    my %failure = $renewed{tpm} eq 'unknown' ? (error => $@) : ();
     # Before the boot, the state is still the recorded one
-    return $failure if $failure && (slurp(run_file()) // '') eq 'starting' && $task eq 'runs';
-    return ask_cluster($task, %renewed, @disks, renewed => 1)->{error} // $failure;
+    return \%failure if %failure && $task eq 'boots';
+    return { %failure, %{ ask_cluster($task, %renewed, @disks, renewed => 1) } };
 }
 
 # Returns the fields of the answer, { held }, or { error }.
@@ -134,6 +164,7 @@ sub ask_cluster {
     my ($task, @fields) = @_;
     # Somebody may run the agent by hand
     return {} if !$ENV{QUORATE_ATTRIBUTES};
+    push @fields, uuid => definition()->{uuid} // '';
     my @words = ('guest', $task, '', resource_id(), config => parameter('config'), @fields);
     my $is_start = $task eq 'start';
     my $text = bounded(sub {
@@ -150,7 +181,7 @@ sub ask_cluster {
     my ($kind, @answer) = split /\0/, $text, -1;
     return {@answer} if $kind eq 'ok';
     # During an upgrade, the policy-engine may not know the call yet
-    return {} if $answer[0] == $USAGE;
+    return { unrecorded => 1 } if $answer[0] == $USAGE;
     return { ($answer[0] == $HELD ? 'held' : 'error') => $answer[1] };
 }
 

@@ -4,8 +4,9 @@
 # /run/quorate-guests/KEY        the same, for a host whose disk cannot be written
 # /run/quorate-guests/KEY.start  the permit: this agent process has asked libvirt for a start
 # /run/quorate-guests/KEY.step   the last step of a start or an arrival that the hook has seen
-# /run/quorate-guests/KEY.run    the guest runs here, or the cluster has not been told of its end
-# /run/quorate-guests/KEY.last   the definition with which that run has ended, saved by the hook
+# /run/quorate-guests/KEY.run    the guest has begun to run here, and its end has not been noted
+# /run/quorate-guests/KEY.last   the definition of that run (last-run.pl); also in /var/lib
+# /run/quorate-guests/KEY.tpm    during a start: the state of the TPM before the boot
 # /run/quorate-guests/KEY.xml    during a start: the definition with `persistent_state` for its TPM
 # /run/quorate-guests/ID.pid     the QEMU process of resource ID, which the executor watches
 # /run/quorate-guests/ID.status  a link to libvirt's status of that guest, which it watches too
@@ -48,9 +49,18 @@ sub store {
     open(my $file, '>', $staged) or return 0;
     my $is_written = (syswrite($file, $text) // -1) == length $text;
     if ($is_written && $must_last) { require IO::Handle; $is_written = $file->sync }
-    return 1 if $is_written && rename $staged, $path;
+    if ($is_written && rename $staged, $path) {
+        sync_path($directory) if $must_last;
+        return 1;
+    }
     { local $!; unlink $staged }
     return 0;
+}
+
+sub sync_path {
+    require IO::Handle;
+    open(my $handle, '<', $_[0]) or return 0;
+    return $handle->sync;
 }
 
 # A definition may have passwords.

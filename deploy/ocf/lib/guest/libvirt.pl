@@ -82,7 +82,7 @@ sub install_hook {
     my $script = <<"END";
 #!/bin/sh
 # Written by Quorate's agent VirtualDomain. A failure in `reconnect` would kill the guest.
-case \$2 in prepare | start | migrate | restore | stopped) ;; *) exit 0 ;; esac
+case \$2 in prepare | start | started | migrate | restore | stopped) ;; *) exit 0 ;; esac
 [ ! -e '$hook' ] || exec $^X '$hook' "\$@"
 END
     return if -x $file && (slurp($file) // '') eq $script;

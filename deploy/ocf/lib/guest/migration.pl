@@ -32,7 +32,7 @@ sub migrate_to {
     my $reason = $@ =~ s/\n\z//r;
     close_session($session);
     if ($has_migrated) {
-        forget_run();
+        forget_run(own_key());
         return $OCF_SUCCESS;
     }
     # libvirt's job outlives virsh

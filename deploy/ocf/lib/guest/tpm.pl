@@ -76,14 +76,20 @@ sub tpm_facts {
         signature => "$stamp-$modified-$bytes");
 }
 
-# Writes a stamp above `$floor`. The clock keeps it above those of a deleted record.
+# Writes a stamp above `$floor`.
 sub renew_stamp {
     my ($tpm, $floor) = @_;
     my %facts = tpm_facts($tpm);
     return if $facts{tpm} ne 'present';
-    my ($stamp) = sort { $b <=> $a } time(), $floor + 1, $facts{stamp} + 1;
+    my ($stamp) = sort { $b <=> $a } $floor + 1, $facts{stamp} + 1;
     store("$facts{path}$STAMP", "$stamp\n", 1) && sync_path($tpm->{directory})
         or die "$facts{path}$STAMP: $!\n";
+}
+
+# Returns the content of the state's main file, or ''.
+sub state_content {
+    my (undef, $main) = find_state($_[0]) or return '';
+    return slurp($main) // '';
 }
 
 # Keeps the previous copy unless the new one is complete.
@@ -117,8 +123,13 @@ sub restore_state {
     mkdir $directory, 0711;
     mkdir $staged, 0700 or die "$staged: $!\n";
     my $failure = tar_failure('--extract', '--file', $copy, '--directory', $staged);
-    # The stamp comes first, so that nobody finds the state without it
-    for my $name (defined $failure ? () : reverse sort(names_in($staged))) {
+    my @names = defined $failure ? () : grep { !/\Q$STAMP\E\z/ } names_in($staged);
+    for my $name (@names) {
+        # The stamp comes first. One that has outlasted its state must not vouch for this copy
+        my ($own, $present) = map { "$_/$name$STAMP" } $staged, $directory;
+        if ((slurp($own) // '') ne (slurp($present) // '')) {
+            rename $own, $present or unlink $present;
+        }
         my ($from, $to) = map { "$_/$name" } $staged, $directory;
         if (!-d $from) { link $from, $to or -e $to or rename $from, $to }
         elsif (!rename $from, $to) { link "$from/$_", "$to/$_" for names_in($from) }
@@ -130,12 +141,6 @@ sub restore_state {
 sub tar_failure {
     my ($code, $text) = run_program($TAR_MS, qw(tar --numeric-owner --force-local), @_);
     return ($code // 1) == 0 ? undef : $text =~ s/\n.*//sr || 'its disk hangs';
-}
-
-sub sync_path {
-    require IO::Handle;
-    open(my $handle, '<', $_[0]) or return 0;
-    return $handle->sync;
 }
 
 1;

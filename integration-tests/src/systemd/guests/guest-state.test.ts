@@ -86,6 +86,24 @@ describe.runIf(HAS_MACHINES)("the state of guests", { timeout: STEP_MS }, () => 
       await expectOwnKey("alder", node2);
     });
 
+    step("is not outdated by a start that fails on a copy", async () => {
+      await node3.must(`quorate resource disable alder && ${IDLE}`);
+      const state = await node2.must(`tar -cC ${STATES} ${uuidOf("alder")} | base64`);
+      const serial = "<serial type='tcp'><source mode='connect' host='127.0.0.1' service='1'/>";
+      await node1.must(`base64 -d <<'END' | tar -xC ${STATES}\n${state}\nEND`);
+      await node1.must(`sed -i.good "s|</devices>|${serial}</serial>&|" /etc/guests/alder.xml`);
+      await node3.must(`quorate configure location first alder 50: node1 &&
+        quorate configure location second alder 40: node2`);
+      // The command may report the failure on node1
+      await node3.run("quorate resource enable alder");
+      await untilOn("alder", node2);
+      expect(await printed(node3, "quorate status")).toMatch(/Connection refused/);
+      await node1.must("mv /etc/guests/alder.xml.good /etc/guests/alder.xml");
+      await node3.must(`quorate configure delete first second &&
+        quorate resource cleanup alder && ${IDLE}`);
+      await expectOwnKey("alder", node2);
+    });
+
     step("holds the failover, also to a host with an older state", async () => {
       await lose(node2);
       await untilOn("alder", node2);
@@ -137,6 +155,17 @@ describe.runIf(HAS_MACHINES)("the state of guests", { timeout: STEP_MS }, () => 
       await node1.must("virsh blockcommit alder vda --active --pivot --wait");
       await untilPrinted("quorate health", /^(?!.*has written)/);
       await restarted("alder", () => signalQemu(node1, "alder", "KILL"));
+    });
+
+    step("holds the start after a run by hand on another host", async () => {
+      await node3.must(`quorate resource set-meta alder maintenance true && ${IDLE}`);
+      await node1.must("virsh destroy alder");
+      await node2.must(`virsh create /etc/guests/alder.xml && ${SNAPSHOT} && virsh destroy alder &&
+        rm /run/quorate-guests/*.last`);
+      await node3.must("quorate resource set-meta alder maintenance false");
+      await expectHeld();
+      await node3.must("quorate resource accept-disk alder");
+      await untilOn("alder", node1);
     });
 
     step("holds the start after a crash that no monitor has preceded", async () => {
@@ -234,14 +263,17 @@ async function remove(guest: Guest): Promise<void> {
   await node3.must(`quorate resource disable ${guest} && ${IDLE} &&
     quorate resource delete ${guest} --force && ${IDLE}`);
   const isForgotten = async (): Promise<boolean> =>
-    !(await cluster.client("node3").getDocument("storage-spaces"))!.text.includes(guest);
-  await until(`the end of the record of ${guest}`, isForgotten, WAIT);
+    !(await cluster.client("node3").getDocument("storage-spaces"))!.text.includes(`guest/${guest}`);
+  await until(`the record of ${guest} to be set aside`, isForgotten, WAIT);
+}
+
+function uuidOf(guest: Guest): string {
+  return /<uuid>(.*)</.exec(domainXml(guest))![1];
 }
 
 /** Returns the modulus of the endorsement key, which every new TPM draws. */
 async function keyOf(guest: Guest, host: SystemdMachine): Promise<string> {
-  const uuid = /<uuid>(.*)</.exec(domainXml(guest))![1];
-  const state = await host.must(`od -An -v -tx1 ${STATES}/${uuid}/tpm2/tpm2-00.permall`);
+  const state = await host.must(`od -An -v -tx1 ${STATES}/${uuidOf(guest)}/tpm2/tpm2-00.permall`);
   return /0282010100(\w{512})/.exec(state.replaceAll(/\s/g, ""))![1];
 }
 

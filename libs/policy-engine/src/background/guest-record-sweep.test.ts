@@ -3,6 +3,7 @@ import { GUEST_RECORDS_LEVEL } from "@quorate/core";
 import { STORAGE_DOCUMENT } from "@quorate/pvfs2";
 import { applyCommand, createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
+import { withGuestRecords } from "../resource-state/guest-records.ts";
 import { fakeTaskContext } from "../testbed/fake-task-context.ts";
 import { GuestRecordSweep } from "./guest-record-sweep.ts";
 
@@ -26,4 +27,13 @@ test("the DC drops the record of a deleted guest, and keeps that of a renamed on
   expect(replica.documents.get(STORAGE_DOCUMENT)?.text).toBe(
     "server 1\nguest/new config=/a,disks=/top\n",
   );
+});
+
+test("the latest 100 records of deleted guests stay, if they could hold a start", () => {
+  let text = "";
+  for (let number = 0; number < 105; number += 1)
+    text = withGuestRecords(`guest/vm config=/${number},tpmNode=n1\n${text}`, new Map());
+  const kept = Array.from({ length: 100 }, (_, at) => `/${at + 5}`);
+  expect(text.match(/(?<=config=)[^,]+/g)).toEqual(kept);
+  expect(withGuestRecords(text, new Map())).toBe(text);
 });

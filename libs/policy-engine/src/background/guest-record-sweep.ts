@@ -1,4 +1,4 @@
-/** On the DC, drops the records of deleted guests, so that a new resource inherits none. */
+/** On the DC, drops or sets aside the records of deleted guests, and follows renamed ones. */
 import { GUEST_RECORDS_LEVEL } from "@quorate/core";
 import { STORAGE_DOCUMENT } from "@quorate/pvfs2";
 import {

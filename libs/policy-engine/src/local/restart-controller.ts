@@ -50,6 +50,8 @@ const RESEND_MS = 1_000;
 const SETTLE_MS = 200;
 /** The results are requested, and the scheduler is run, at least this often. */
 const REFRESH_MS = 10_000;
+/** Tells the agent of a start that it cannot wait for the cluster's answers. */
+const WITHOUT_QUORUM = { without_quorum: "true" };
 
 export class RestartController {
   readonly #options: RestartOptions;
@@ -171,7 +173,8 @@ export class RestartController {
     }
     this.#sendAtMs.set(action.id, nowMs + RESEND_MS);
     const { node, state, emit } = this.#options;
-    const operation = withHeldDisk(operationOf(action, this.#key), state()!, node);
+    const meta = action.task === "start" ? { ...action.meta, ...WITHOUT_QUORUM } : action.meta;
+    const operation = withHeldDisk(operationOf({ ...action, meta }, this.#key), state()!, node);
     emit({ kind: "restartLocal", operation });
     this.#follow(hasDelayedFirstRun(action) ? walk.succeeded(action.id) : [], nowMs);
   }

@@ -19,7 +19,11 @@ import type { Replica } from "@quorate/replica";
 export interface GuestRecord {
   /** The parameter `config`, by which a renamed resource finds its record. */
   readonly config: string;
-  /** Where the guest has last run, and when it began to run there. "" and 0 if it never has. */
+  /** That of its definition, or "". */
+  readonly uuid: string;
+  /** `yes` from the removal of its resource until a report shows that the same guest is back. */
+  readonly removed: string;
+  /** Where the guest has last run, or "" if that is unknown, and when it began to run there. */
   readonly node: NodeName;
   readonly sinceMs: WallMs;
   /** The disks that it has last written to. */
@@ -30,6 +34,8 @@ export interface GuestRecord {
   readonly tpmNode: NodeName;
   /** A state with a lower stamp is outdated. */
   readonly stamp: number;
+  /** Unless 0, only failed starts have raised the stamp above this one. It counts after a stop. */
+  readonly unusedStamp: number;
   /** Tells the state from its copies while it may change. "" after a stop, when any copy will do. */
   readonly origin: string;
   /** `SIGNATURE@NODE` for each state that a probe has found before any was recorded. */
@@ -42,18 +48,24 @@ export type GuestRecords = ReadonlyMap<ResourceId, GuestRecord>;
 
 export const NO_GUEST_RECORD: GuestRecord = {
   config: "",
+  uuid: "",
+  removed: "",
   node: "",
   sinceMs: 0,
   disks: [],
   unlisted: [],
   tpmNode: "",
   stamp: 0,
+  unusedStamp: 0,
   origin: "",
   found: [],
   tpmDecision: "",
 };
 
 const PREFIX = "guest/";
+/** No id begins like this, so only `config` leads to such a record. */
+const REMOVED_PREFIX = `${PREFIX}-`;
+const REMOVED_MAX = 100;
 
 /** Every monitor of a guest asks. */
 const known = new WeakMap<XmlElement, { readonly text: string; readonly records: GuestRecords }>();
@@ -95,13 +107,26 @@ export function recordsOf(document: string, cib: Cib): GuestRecords {
   );
 }
 
-/** Returns the document with these records in place of those of all guests. */
+/**
+ * Returns the document with these records for the configured guests. The latest records of removed
+ * guests stay if they could hold a start, because the removal may be undone.
+ */
 export function withGuestRecords(document: string, records: GuestRecords): string {
   const own = new Map([...records].map(([id, record]) => [PREFIX + id, recordText(record)]));
-  const kept = [...parseStorageRecords(document)].filter(
-    ([key]) => !key.startsWith(PREFIX) || own.has(key),
-  );
-  return storageText(new Map([...kept, ...own]));
+  const configs = new Set([...records.values()].map(({ config }) => config));
+  const stored = [...parseStorageRecords(document)];
+  const isLeftOver = (key: string): boolean => key.startsWith(PREFIX) && !own.has(key);
+  const leftOver = stored.filter(([key]) => isLeftOver(key)).map(([, text]) => parseRecord(text));
+  const removed = leftOver
+    .filter((record) => !configs.has(record.config) && couldHold(record))
+    .toSorted((one, other) => other.removed.length - one.removed.length)
+    .slice(-REMOVED_MAX)
+    .map((record, at) => [REMOVED_PREFIX + at, recordText({ ...record, removed: "yes" })] as const);
+  return storageText(new Map([...stored.filter(([key]) => !isLeftOver(key)), ...own, ...removed]));
+}
+
+function couldHold({ unlisted, tpmNode, found }: GuestRecord): boolean {
+  return unlisted.length > 0 || tpmNode !== "" || found.length > 0;
 }
 
 function parseRecord(text: string): GuestRecord {

@@ -26,6 +26,10 @@ export interface GuestReport {
   readonly signature: string;
   /** True if the agent has just tried to renew the stamp. */
   readonly isRenewed: boolean;
+  /** True if the cluster has not recorded the run that has ended, as after a start by hand. */
+  readonly isUnseen: boolean;
+  /** True if a start has failed, and has left the state of the TPM as it was. */
+  readonly isUnused: boolean;
 }
 
 export type GuestVerdict =
@@ -34,9 +38,12 @@ export type GuestVerdict =
   /** The agent is to write a stamp above the recorded one, and to report again. */
   | { readonly kind: "renew" };
 
+/** Once a guest has used the state of its TPM, no earlier copy is equal to it. */
+const USED = { unusedStamp: 0, found: [] };
+
 export function judgeStart(record: GuestRecord, report: GuestReport): GuestVerdict {
   const { resource } = report;
-  const disks = hasUnrecordedEnd(record, report) ? report.disks : record.disks;
+  const { disks } = withEnd(record, report);
   const unlisted = unlistedOf(disks, report);
   if (unlisted.length > 0) {
     const reason =
@@ -67,6 +74,7 @@ export function tpmFault(record: GuestRecord, report: GuestReport): string | nul
       ? null
       : `the state of its TPM (${path}) differs from that found on ${others.join(", ")}`;
   }
+  if (origin === "" && isUnusedSince(record, report)) return null;
   if (report.stamp < stamp) return `the state of its TPM (${path}) is older than that on ${hosts}`;
   const isCopy = report.stamp === stamp && report.node !== tpmNode && report.origin !== origin;
   return isCopy && origin !== ""
@@ -79,17 +87,25 @@ export function hasSoleState({ tpmNode, origin }: GuestRecord, { node }: GuestRe
   return tpmNode === node && origin !== "";
 }
 
-/** The guest runs on the reporting node, or is about to boot there. */
+/** The guest is about to boot on the reporting node. Notes which copies are equal to its state. */
+export function judgeBoot(before: GuestRecord, report: GuestReport): GuestVerdict {
+  const verdict = judgeRun(before, report);
+  if (verdict.kind !== "ok" || before.origin !== "") return verdict;
+  const unusedStamp = before.tpmNode === "" ? 0 : before.unusedStamp || before.stamp;
+  return { kind: "ok", record: { ...verdict.record, unusedStamp, found: before.found } };
+}
+
+/** The guest runs on the reporting node. */
 export function judgeRun(before: GuestRecord, report: GuestReport): GuestVerdict {
   const { node, disks, tpm, stamp, origin } = report;
   const sinceMs = node === before.node ? before.sinceMs : report.atMs;
   const unlisted = unlistedOf(disks, report);
-  const record = { ...before, node, sinceMs, disks, unlisted, tpmDecision: "" };
+  const record = { ...before, ...USED, node, sinceMs, disks, unlisted, tpmDecision: "" };
   if (tpm === "none") return { kind: "ok", record: withoutTpm(record) };
   const isSole = hasSoleState(before, report);
   const isRecorded = isSole && stamp === before.stamp && origin === before.origin;
   if (tpm === "present" && !isRecorded && !report.isRenewed) return { kind: "renew" };
-  const used = { ...record, tpmNode: node, found: [] };
+  const used = { ...record, tpmNode: node };
   if (tpm === "present" && stamp > before.stamp)
     return { kind: "ok", record: { ...used, stamp, origin } };
   if (isSole) return { kind: "ok", record };
@@ -97,21 +113,24 @@ export function judgeRun(before: GuestRecord, report: GuestReport): GuestVerdict
   return { kind: "ok", record: { ...used, stamp: before.stamp + 1, origin: "unstamped" } };
 }
 
-/** A late report of a run that another node has followed changes nothing. */
+/** Every copy of the TPM's state that is made after this report will do. */
 export function judgeEnd(before: GuestRecord, report: GuestReport): GuestVerdict {
-  const { disks, stamp } = report;
-  const record = hasUnrecordedEnd(before, report)
-    ? { ...before, disks, unlisted: unlistedOf(disks, report) }
-    : before;
-  if (report.tpm !== "present" || !hasSoleState(before, report) || stamp < before.stamp)
-    return { kind: "ok", record };
+  const { node, stamp } = report;
+  const record = withEnd(before, report);
+  if (!endsUseOfTpm(before, report)) return { kind: "ok", record };
   if (!report.isRenewed) return { kind: "renew" };
-  return { kind: "ok", record: stamp > before.stamp ? { ...record, stamp, origin: "" } : record };
+  if (stamp <= before.stamp) return { kind: "ok", record };
+  const ended = { ...record, tpmNode: node, stamp, origin: "" };
+  return { kind: "ok", record: report.isUnused ? ended : { ...ended, ...USED } };
 }
 
-/** A probe has looked for the state of a stopped guest, which may have run outside the cluster. */
+/**
+ * A probe has looked for the state of a stopped guest, which may have run outside the cluster.
+ * `renew` asks for the report of an end that the record lacks.
+ */
 export function judgeFind(record: GuestRecord, report: GuestReport): GuestVerdict {
   const { node, tpm, signature } = report;
+  if (endsUseOfTpm(record, report)) return { kind: "renew" };
   if (record.tpmNode !== "" || record.tpmDecision === "accepted" || tpm === "unknown")
     return { kind: "ok", record };
   const others = record.found.filter((one) => nodeOf(one) !== node);
@@ -146,11 +165,29 @@ export function acceptGuest(
 }
 
 function withoutTpm(record: GuestRecord): GuestRecord {
-  return { ...record, tpmNode: "", origin: "", found: [] };
+  return { ...record, tpmNode: "", origin: "", ...USED };
 }
 
-function hasUnrecordedEnd(record: GuestRecord, { node, disks }: GuestReport): boolean {
-  return disks.length > 0 && (record.node === node || record.node === "");
+function isUnusedSince({ unusedStamp, found }: GuestRecord, report: GuestReport): boolean {
+  if (unusedStamp > 0 && report.stamp >= unusedStamp) return true;
+  return found.some((one) => one.startsWith(`${report.signature}@`));
+}
+
+function endsUseOfTpm(record: GuestRecord, report: GuestReport): boolean {
+  if (report.tpm !== "present" || record.tpmNode === "" || tpmFault(record, report) !== null)
+    return false;
+  return hasSoleState(record, report) || (report.isUnseen && record.origin === "");
+}
+
+/**
+ * A late report of a run that another node has followed changes nothing. A run that the cluster has
+ * not seen may have come before or after the recorded one, so the disks of both count.
+ */
+function withEnd(record: GuestRecord, report: GuestReport): GuestRecord {
+  const isOwn = record.node === report.node;
+  if (report.disks.length === 0 || !(isOwn || record.node === "" || report.isUnseen)) return record;
+  const disks = isOwn ? report.disks : [...new Set([...record.disks, ...report.disks])];
+  return { ...record, node: isOwn ? record.node : "", disks, unlisted: unlistedOf(disks, report) };
 }
 
 /** A disk that only the definition has loses no write. */

@@ -424,8 +424,9 @@ test.each([
 
 test("the disks with which a guest has ended are reported, not those of a refused start", async () => {
   const requests = await engine("ok");
-  const qemu = await launch();
   await agent("monitor");
+  const qemu = await launch();
+  expect(hook("started")).toMatchObject({ status: 0, stdout: "", stderr: "" });
   qemu.kill();
   await hasEnded(qemu);
   const unwritten = `<disk device='cdrom'><source file='/cd'/></disk>
@@ -434,7 +435,8 @@ test("the disks with which a guest has ended are reported, not those of a refuse
   hook("stopped");
   expect(await agent("stop")).toEqual({ code: 0 });
   expect(requests).toEqual([
-    `guest ended  vm config ${config} tpm none disk ${root}/top defined ${root}/disk`,
+    `guest ended  vm config ${config} tpm none disk ${root}/top unseen 1 defined ${root}/disk ` +
+      `uuid ${uuid.replaceAll("-", "")}`,
   ]);
 });
 

@@ -151,7 +151,7 @@ test("accepting the disks does not give up the TPM", async () => {
 test("nothing is recorded or held before the upgrade is finished", async () => {
   const { say, text } = cluster(GUEST_RECORDS_LEVEL - 1);
   await say(OVERLAY);
-  expect([text(), await say("n1 start defined=/base disk=/top")]).toEqual(["", "ok"]);
+  expect([text(), await say("n1 start defined=/base disk=/top")]).toEqual(["", "ok unrecorded 1"]);
 });
 
 test("a record follows a new id or file, and a clone has none", async () => {
@@ -169,8 +169,10 @@ test("without quorum a start is judged, and only a new report fails", async () =
   const { say, engine } = cluster();
   await say(`${RUNS} disk=/a defined=/a`);
   engine.connectedQuorum = false;
-  expect(await say("n1 start defined=/a tpm=present stamp=5")).toBe("ok is_sole_state 1");
-  expect(await say("n1 start defined=/a disk=/b")).toMatch(/lacks \/b/);
+  expect(await say("n1 start local=true defined=/a tpm=present stamp=5")).toBe(
+    "ok is_sole_state 1",
+  );
+  expect(await say("n1 start local=true defined=/a disk=/b")).toMatch(/lacks \/b/);
   await expect(say("n1 ended disk=/b")).rejects.toThrow("no quorum");
 });
 

@@ -2,11 +2,14 @@
  * Answers the guest agent on `attributes.sock`: deploy/ocf/lib/guest/cluster-record.pl.
  *
  * `guest TASK NODE RESOURCE NAME VALUE ...` -> `ok NAME VALUE ...`. The names of a request are
- * `config` and the fields of `GuestReport`, with one `disk` or `defined` for each disk.
+ * `config`, `uuid` and the fields of `GuestReport`, with one `disk` or `defined` for each disk.
  *
- * - `start`: may the guest boot here? A held start is an error with its reason.
- * - `runs`, `ended`, `found`: reports. The answer `renew FLOOR` asks for a higher stamp first.
+ * - `start`: may the guest boot here? A held start is an error with its reason. `local true` marks
+ *   a restart in place without quorum.
+ * - `boots`, `runs`, `ended`, `found`: reports. The answer `renew FLOOR` asks for a higher stamp.
  * - `check`: changes nothing. Answers `node` and `since`, and `tpm` if that would hold a start.
+ *
+ * Every answer is `unrecorded 1` until the upgrade to records is finished.
  */
 import {
   GUEST_RECORDS_LEVEL,
@@ -28,6 +31,7 @@ import {
   guestRecords,
   hasSoleState,
   isSameRecord,
+  judgeBoot,
   judgeEnd,
   judgeFind,
   judgeRun,
@@ -48,10 +52,12 @@ interface Parts extends DocumentWriterParts {
   readonly requests: Requests;
 }
 
+type Identity = Pick<GuestRecord, "config" | "uuid">;
 type Judge = (record: GuestRecord, report: GuestReport) => GuestVerdict;
 
 const JUDGES: ReadonlyMap<string, Judge> = new Map([
   ["start", judgeStart],
+  ["boots", judgeBoot],
   ["runs", judgeRun],
   ["ended", judgeEnd],
   ["found", judgeFind],
@@ -61,32 +67,33 @@ const ATTEMPTS_MAX = 100;
 
 export function createGuestCalls(parts: Parts): GuestCalls {
   const { node, engine, requests, clock } = parts;
-  const recordOf = (id: ResourceId): GuestRecord =>
-    guestRecords(engine.replica).get(id) ?? NO_GUEST_RECORD;
 
-  /** This replica may lag behind a report of another node. */
-  async function catchUp(resource: ResourceId): Promise<void> {
-    try {
-      if (engine.connectedQuorum) await requests.ask((requestId) => ({ kind: "read", requestId }));
-    } catch (error) {
-      if (![node, ""].includes(recordOf(resource).node)) throw error;
-    }
+  /** A new guest may have the file of a removed one. */
+  function recordOf(id: ResourceId, { uuid }: Identity): GuestRecord {
+    const record = guestRecords(engine.replica).get(id) ?? NO_GUEST_RECORD;
+    const isOther = record.removed !== "" && uuid !== "" && ![uuid, ""].includes(record.uuid);
+    return isOther ? NO_GUEST_RECORD : record;
+  }
+
+  function requireQuorum(): void {
+    if (!engine.connectedQuorum) throw new QuorateError("QUORATE_NO_QUORUM", "no quorum");
   }
 
   async function store(resource: ResourceId, record: GuestRecord): Promise<void> {
     const { version: expected = 0, text: old = "" } =
       engine.replica.documents.get(STORAGE_DOCUMENT) ?? {};
     const text = withGuestRecords(old, new Map(guestRecords(engine.replica)).set(resource, record));
-    if (!engine.connectedQuorum) throw new QuorateError("QUORATE_NO_QUORUM", "no quorum");
+    requireQuorum();
     await submitDocument(parts, { name: STORAGE_DOCUMENT, expected, text, by: "an agent" });
   }
 
-  async function decide(judge: Judge, report: GuestReport, config: string): Promise<GuestVerdict> {
+  async function decide(judge: Judge, report: GuestReport, guest: Identity): Promise<GuestVerdict> {
     for (let attempt = 1; ; attempt += 1) {
-      const before = recordOf(report.resource);
+      const before = recordOf(report.resource, guest);
       const verdict = judge(before, report);
       if (verdict.kind === "renew" || verdict.record === NO_GUEST_RECORD) return verdict;
-      const record = { ...verdict.record, config };
+      const identity = guest.uuid === "" ? { config: guest.config } : { ...guest, removed: "" };
+      const record = { ...verdict.record, ...identity };
       if (isSameRecord(record, before)) return verdict;
       try {
         await store(report.resource, record);
@@ -105,16 +112,23 @@ export function createGuestCalls(parts: Parts): GuestCalls {
     const valuesOf = (name: string): readonly string[] =>
       fields.filter((_, at) => at % 2 === 1 && fields[at - 1] === name);
     const [config = ""] = valuesOf("config");
-    if (task === "start") await catchUp(id);
+    const [uuid = ""] = valuesOf("uuid");
+    const guest = { config, uuid };
+    // A stop does not wait for quorum: the agent repeats its report later
+    if (task === "ended") requireQuorum();
+    // This replica may lag, and neither a boot nor the agent's forgetting of a run can be undone
+    if (task === "ended" || (task === "start" && valuesOf("local")[0] !== "true"))
+      await requests.ask((requestId) => ({ kind: "read", requestId }));
     const resource = resourceOf(engine.replica, id, config);
+    if (resource === null) return ok([]);
     // Older nodes report nothing, so a record could be out of date
-    if (resource === null || engine.replica.featureLevel < GUEST_RECORDS_LEVEL) return ok([]);
+    if (engine.replica.featureLevel < GUEST_RECORDS_LEVEL) return ok(["unrecorded", "1"]);
     const report = { resource, node, atMs: clock.wallMs(), ...reportOf(valuesOf) };
     const judge = JUDGES.get(task);
-    if (judge === undefined) return ok(checkAnswer(recordOf(resource), report));
-    const verdict = await decide(judge, report, config);
+    if (judge === undefined) return ok(checkAnswer(recordOf(resource, guest), report));
+    const verdict = await decide(judge, report, guest);
     if (verdict.kind === "held") return err(verdict.reason);
-    if (verdict.kind === "renew") return ok(["renew", String(recordOf(resource).stamp)]);
+    if (verdict.kind === "renew") return ok(["renew", String(recordOf(resource, guest).stamp)]);
     return ok(hasSoleState(verdict.record, report) ? ["is_sole_state", "1"] : []);
   };
 }
@@ -141,6 +155,8 @@ function reportOf(
     origin: textOf("origin"),
     signature: textOf("signature"),
     isRenewed: textOf("renewed") === "1",
+    isUnseen: textOf("unseen") === "1",
+    isUnused: textOf("unused") === "1",
   };
 }
 
