@@ -32,7 +32,7 @@ export const SHARDS = {
   pacemaker: list("fresh-cibs twin takeover takeover-pcs"),
   workloads: list("unit-resources databases watches resources agents harmless-commands"),
   replication: list("database-steps"),
-  guests: list("guests"),
+  guests: list("guests application shutdown-order"),
   storage: list("orangefs pvfs2-mount lustre manual-work"),
   kernels: list("uml uml-kernel san nfs"),
   drbd: list("drbd-steps"),

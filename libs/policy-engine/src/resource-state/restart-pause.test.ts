@@ -281,7 +281,7 @@ describe("reporting the pause", () => {
 test("a failure dated hours ahead delays the start by only one pause", () => {
   const { replica } = new Log().play("9000:start! 9001:start! 9002:start!");
   const pauses = new RestartPauses();
-  const start = { task: "start", resource: "db", node: "a" } as Action;
+  const start = { task: "start", resource: "db", node: "a", meta: {} } as Action;
   const logged: DcEffect[] = [];
   const emit = (effect: DcEffect): void => void logged.push(effect);
   const waitMs = (nowMs: number): number =>

@@ -70,6 +70,9 @@ export class RetryJudge {
     if (outcome === "ok") return this.#onSuccess(attempt, nowMs);
     if (task === "stop") this.#blocked.set(key, { ...attempt, followsRetry: retry !== undefined });
     if (task === "monitor") this.#daemons.onDeath(attempt, nowMs);
+    // A failed demotion replaces the promotion's failure in the history, and with it the ban
+    if (task === "demote")
+      this.#failures.forget((one) => one.id === id && one.node === node && one.task === "promote");
     if (task in GAINS && outcome !== "passing") this.#failures.onFailure(attempt, outcome, nowMs);
     if (retry === undefined) this.#stops.onGround(nowMs);
     if (retry?.isTimed !== true) this.#times.onFirstFailure(id, nowMs);
