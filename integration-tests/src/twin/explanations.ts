@@ -28,6 +28,22 @@ export const EXPLANATIONS: readonly Explanation[] = [
     ],
   },
   {
+    id: "verified-reboot",
+    // After an earlier scenario's reboot, a plug that is already off proves nothing for 70 s
+    scenarios: /^node-lost-in-maintenance-mode$/,
+    lines: [/^step 4: only Quorate: fence power off node1$/],
+  },
+  {
+    id: "restart-loops",
+    // The third crash of a moves its group
+    scenarios: /^random-22$/,
+    lines: [
+      /^step 7: only Pacemaker: (call|recurring|resource|runs) [ab][ _:].* node1/,
+      /^step 7: only Quorate: (call|resource|runs) [ab][ :].* node2/,
+      /^only (Pacemaker: alert to all: resource node1|Quorate: alert to all: resource node2) [ab] start 0/,
+    ],
+  },
+  {
     id: "standby-stays-off",
     scenarios: /^(stop-fails|standby-node-lost|random-)/,
     lines: [/only Pacemaker: machine node1: boots 1$/, /only Quorate: machine node1: off$/],
