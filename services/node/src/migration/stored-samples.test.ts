@@ -4,7 +4,7 @@
  * in order, on this version's services. scripts/stored-samples/main.ts records the samples.
  */
 import { join } from "node:path";
-import { parseXml, serializeXml } from "@quorate/cib";
+import { parseXml, serializeXml, withOwnProperties } from "@quorate/cib";
 import { FEATURE_LEVEL, LOWEST_LEVEL } from "@quorate/core";
 import { BACKUP_FILE, sampleNames } from "@quorate/fixtures/samples/sample-archive";
 import {
@@ -14,7 +14,7 @@ import {
   readHistory,
   readRaftLog,
 } from "@quorate/fixtures/samples/sample-readers";
-import { logTails } from "@quorate/fixtures/samples/sample-site";
+import { CLUSTER, logTails } from "@quorate/fixtures/samples/sample-site";
 import {
   type UpgradedSample,
   WAIT,
@@ -82,7 +82,10 @@ describe.each(sampleNames())("the sample %s", (name) => {
     await sample.expectOperating(site.nodes, LOWEST_LEVEL);
     await expect.poll(() => sample.run(report.dc, "upgrade", "finish"), WAIT).toBeDefined();
     await sample.expectOperating(site.nodes, FEATURE_LEVEL);
-    for (const node of site.nodes) await expectReportedData(sample, node);
+    const properties = async () => (await sample.client(report.dc).cibQuery("crm_config")).xml;
+    await expect.poll(properties, WAIT).toContain('name="cluster-name"');
+    for (const node of site.nodes)
+      await expectReportedData(sample, node, withOwn(report.configuration, await properties()));
     expect(site.switchedOff).toEqual([]);
   });
 
@@ -134,22 +137,28 @@ describe.each(sampleNames())("the sample %s", (name) => {
     if (sinks !== undefined) await sample.run(report.dc, "notify", "remove", "late-pager");
     expect(await sample.run(report.dc, "restore", backup)).toContain("Restored.");
     const restored = await client.cibQuery("configuration", { latest: true });
-    expect(canonical(restored.xml)).toBe(canonical(report.configuration));
+    expect(canonical(restored.xml)).toBe(withOwn(report.configuration, restored.xml));
     expect((await readDocuments(client))["sinks"]).toBe(sinks);
   });
 });
 
 /** Later versions may add fields and entries, but must keep all that the old release reported. */
-async function expectReportedData(sample: UpgradedSample, node: string): Promise<void> {
+async function expectReportedData(
+  sample: UpgradedSample,
+  node: string,
+  configuration = canonical(sample.report.configuration),
+): Promise<void> {
   const { report } = sample;
   const client = sample.client(node);
   const list = async (what: string): Promise<unknown> =>
     JSON.parse(await sample.run(node, what, "list", "--output-as", "json"));
 
   const { xml } = await client.cibQuery("configuration", { latest: true });
-  expect(canonical(xml)).toBe(canonical(report.configuration));
-  if (report.history !== null)
-    expect((await readHistory(client)).slice(-report.history.length)).toMatchObject(report.history);
+  expect(canonical(xml)).toBe(configuration);
+  if (report.history !== null) {
+    const history = (await readHistory(client)).filter(({ revision }) => revision.by !== "the DC");
+    expect(history.slice(-report.history.length)).toMatchObject(report.history);
+  }
   expect(await readDocuments(client)).toMatchObject(report.documents);
   if (report.users !== null) expect(await list("user")).toMatchObject(report.users);
   if (report.tokenList !== null) expect(await list("token")).toMatchObject(report.tokenList);
@@ -168,6 +177,16 @@ async function expectReportedData(sample: UpgradedSample, node: string): Promise
   // The DC's log is the longest, so it wins the election and commits its tail
   if (report.uncommittedAlarm !== null)
     expect(events.filter(({ message }) => message === report.uncommittedAlarm)).toHaveLength(1);
+}
+
+/** Adds the two properties that the DC writes after `upgrade finish`. One depends on the platform. */
+function withOwn(configuration: string, current: string): string {
+  const tolerance = /name="pause-tolerance" value="([^"]+)"/.exec(current)![1]!;
+  const root = withOwnProperties(parseXml(`<cib>${configuration}</cib>`).value, {
+    "cluster-name": CLUSTER,
+    "pause-tolerance": tolerance,
+  });
+  return canonical(serializeXml(root.children[0]));
 }
 
 function canonical(xml: string): string {
