@@ -2,7 +2,7 @@
 import { isFault } from "@quorate/health";
 import { expect, test } from "vitest";
 import { conditionsOn } from "./checks/conditions.ts";
-import { group, prefer, primitive } from "./directed/scripted-cib.ts";
+import { group, prefer, primitive, promotable } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 
 const conditions = (site) =>
@@ -90,4 +90,16 @@ test("failures that are minutes apart move nothing", () => {
   const site = settled();
   for (let crashes = 0; crashes < 5; crashes += 1) diesOn(site, ["n1"], 1).run(90_000);
   expect(startNodes(site)).toEqual(["n1", "n1", "n1", "n1", "n1"]);
+});
+
+test("a replica whose restart is paused does not delay a promotion", () => {
+  const site = settled({ resources: promotable("db"), constraints: "" });
+  const [primary] = site.on("db", "promoted");
+  const dying = site.nodes.find(({ name }) => name !== primary).name;
+  diesOn(site, [dying], 200_000);
+  site.need("a restart", () => site.on("db").includes(dying));
+  diesOn(site, [dying], 15_000);
+  site.node(primary).agents.lose("db");
+  site.need("a primary", () => site.on("db", "promoted").length > 0, 15_000);
+  site.need("the replica", () => site.on("db").includes(dying), 70_000);
 });
