@@ -66,6 +66,23 @@ test.each(["n1", "n2", "n3"])("a guest that has crashed on %s restarts there", (
   expect(site.changes(crashedMs)).toEqual([`stop vm@${node}`, `start vm@${node}`]);
 });
 
+test("a guest that has crashed, and is disabled, draws nothing back to its node", () => {
+  const site = new ScriptedSite({
+    resources: primitive("fs") + guest("vm"),
+    constraints: beside("vm", "fs") + prefer("fs", "n1", 10),
+  });
+  site.run(SETTLED_MS);
+  site.takesMs = ({ task }) => (task === "stop" ? 3_000 : 50);
+  site.node("n1").agents.lose("vm");
+  site.need("the stop", () => site.changes(0).includes("stop vm@n1"));
+  site.meta("vm", { "target-role": "Stopped" });
+  for (const value of ["on", null]) {
+    site.attribute("n1", "standby", value);
+    site.run(SETTLED_MS);
+  }
+  expect(site.on("fs")).toEqual(["n2"]);
+});
+
 test("a guest that starts elsewhere after a crash and a cleanup is not restarted", () => {
   const site = hosts();
   site.takesMs = ({ task }) => (task === "start" ? 12_000 : 50);

@@ -101,5 +101,5 @@ test("a replica whose restart is paused does not delay a promotion", () => {
   diesOn(site, [dying], 15_000);
   site.node(primary).agents.lose("db");
   site.need("a primary", () => site.on("db", "promoted").length > 0, 15_000);
-  site.need("the replica", () => site.on("db").includes(dying), 70_000);
+  expect(site.on("db"), "its data was compared").toContain(dying);
 });

@@ -20,6 +20,7 @@ import {
   streakKey,
 } from "@quorate/replica";
 import type { DcEffect } from "../io/effects.ts";
+import { topOf } from "./related-resources.ts";
 
 const PAUSE_FIRST_MS = 1_000;
 const PAUSE_MAX_MS = 60_000;
@@ -76,8 +77,13 @@ export class RestartPauses {
 
   /**
    * Returns how long the start action must still wait, and logs the pause if the action must wait.
+   * `plan` has the actions of its transition.
    */
-  before(action: Action, { replica, time, emit }: PauseContext): number {
+  before(
+    action: Action,
+    { replica, time, emit }: PauseContext,
+    plan: readonly Action[] = [],
+  ): number {
     const { task, resource, node } = action;
     if (!STARTING_TASKS.has(task) || resource === null || node === null) return 0;
     // A retry has had its own pause
@@ -88,6 +94,7 @@ export class RestartPauses {
       this.#ends.delete(key);
       return 0;
     }
+    if (task === "start" && delaysPromotion(replica, resource, plan)) return 0;
     const { failures, failedAtMs } = pause;
     const known = this.#ends.get(key);
     const isSame = known?.failedAtMs === failedAtMs;
@@ -99,6 +106,22 @@ export class RestartPauses {
     emit({ kind: "log", level: "warn", message: pauseText({ ...pause, waitMs }), fields });
     return waitMs;
   }
+}
+
+/**
+ * A promotion follows all starts of its clone, since any copy may have the newest data. True if it
+ * is that of an instance which runs already, and so would wait only for the pauses of the others.
+ */
+function delaysPromotion(replica: Replica, resource: ResourceId, plan: readonly Action[]): boolean {
+  const top = topOf(replica, resource);
+  const nodesOf = (task: string): ReadonlySet<NodeName | null> =>
+    new Set(
+      plan
+        .filter((one) => one.kind === "rsc" && one.task === task)
+        .filter((one) => topOf(replica, one.resource!) === top)
+        .map(({ node }) => node),
+    );
+  return !nodesOf("promote").isSubsetOf(nodesOf("start"));
 }
 
 /**

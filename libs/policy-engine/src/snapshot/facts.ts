@@ -127,8 +127,6 @@ export interface Facts extends LedgerFacts {
   readonly retries: readonly Retry[];
   /** The copies that have failed soon after each start, and have not been started since. */
   readonly restartLoops: readonly Place[];
-  /** The copies whose next start waits, with the end of that pause, which may have passed. */
-  readonly pausedRestarts: readonly (Place & { readonly untilMs: WallMs })[];
 }
 
 export const NO_LEDGER_FACTS: LedgerFacts = {
@@ -155,7 +153,6 @@ const NO_FACTS: Facts = {
   serversOfDeadDisks: [],
   retries: [],
   restartLoops: [],
-  pausedRestarts: [],
 };
 const ATTRIBUTE = "quorate-facts";
 

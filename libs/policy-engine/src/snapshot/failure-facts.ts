@@ -1,10 +1,9 @@
 /** Times the retries of failed starts, and lists restart loops. Source: docs/adr/0054-retries.md. */
 import { RETRY_LEVEL, type ResourceId, type WallMs } from "@quorate/core";
 import { type FailedStart, type Replica, isStanding, roleLostAtMs } from "@quorate/replica";
-import { pauseAfterMs } from "../resource-state/restart-pause.ts";
 import type { Facts, Retry } from "./facts.ts";
 
-type Source = Pick<Replica, "cib" | "notes" | "featureLevel" | "failureRows">;
+type Source = Pick<Replica, "cib" | "notes" | "featureLevel">;
 
 const FIRST_PAUSE_MS = 10_000;
 /** Leaves a start some seconds of the two minutes, and puts a try at the tenth minute. */
@@ -18,7 +17,7 @@ const LATE_MS_MAX = 60_000;
 export function failureFacts(
   source: Source,
   skipped: ReadonlyMap<ResourceId, WallMs> = new Map(),
-): Pick<Facts, "retries" | "restartLoops" | "pausedRestarts"> {
+): Pick<Facts, "retries" | "restartLoops"> {
   const { notes, featureLevel } = source;
   const noted = featureLevel < RETRY_LEVEL ? [] : [...notes.failedStarts];
   const retries = noted.flatMap(([id, { role, refusal, failures }]) => {
@@ -37,14 +36,7 @@ export function failureFacts(
     resource,
     node,
   }));
-  const pausedRestarts = [...source.failureRows.values()]
-    .filter(({ count, startedAtMs }) => pauseAfterMs(count) > 0 && startedAtMs === null)
-    .map(({ resource, node, count, failedAtMs }) => ({
-      resource,
-      node,
-      untilMs: failedAtMs + pauseAfterMs(count),
-    }));
-  return { retries, restartLoops, pausedRestarts };
+  return { retries, restartLoops };
 }
 
 function timesOf(

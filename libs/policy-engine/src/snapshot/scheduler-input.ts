@@ -22,7 +22,7 @@ import { witnessesIn } from "../node-state/witnesses.ts";
 import { withDeleted } from "./with-deleted.ts";
 import { withFormerOrders } from "./with-former-orders.ts";
 
-type InputState = LedgerState & Pick<Replica, "localMarks" | "failureRows" | "documents">;
+type InputState = LedgerState & Pick<Replica, "localMarks" | "documents">;
 
 export function schedulerInput(replica: InputState, dc: DcView | null = null): Cib {
   return withFormerOrders(withDeleted(editableInput(replica, dc), replica), replica);

@@ -61,17 +61,18 @@ export function applyAmendments(cluster: Cluster, all: readonly Amendment[]): vo
 /** Call after the constraints have been applied: a preference admits no resource to a node. */
 export function applyPreferences(cluster: Cluster, amendments: readonly Amendment[]): void {
   for (const { kind, resource: id, node: name, reason: text } of amendments) {
-    if (kind !== "prefer") continue;
+    if (kind !== "prefer" && kind !== "stick") continue;
     const resource = cluster.byId.get(id);
     const node = findNode(cluster, name);
     if (resource === undefined || node === null || !resource.scores.has(node.index)) continue;
-    addNodeScore(cluster, resource, node.index, {
-      source: "plan",
-      id: "",
-      score: PREFERENCE,
-      text,
-    });
+    const score = kind === "prefer" ? PREFERENCE : lostStickiness(resource);
+    if (score > 0)
+      addNodeScore(cluster, resource, node.index, { source: "plan", id: "", score, text });
   }
+}
+
+function lostStickiness({ runningOn, targetRole, settings }: Resource): number {
+  return runningOn.length > 0 || targetRole === "Stopped" ? 0 : settings.stickiness;
 }
 
 /**

@@ -647,7 +647,7 @@ export class TransitionController {
     const { replica, ports } = this.#options;
     const context = { replica, time, emit: ports.emit };
     if (action.kind === "fence") return this.#fenceDelays.before(action, context);
-    const pauseMs = this.#pauses.before(action, context);
+    const pauseMs = this.#pauses.before(action, context, this.#run?.graph.actions);
     // A reading changes a node attribute, so a new transition then replaces this one
     const devices = devicesBefore(action, replica);
     const unreadMs = devices.length === 0 ? 0 : this.#readingWait.leftMs(devices, time.nowMs);

@@ -24,7 +24,6 @@ import { preferFormerPrimaries } from "./former-primaries.ts";
 import { markStopsBesideUsers, pinsUnderUsers, stopsOfUsers } from "./local-users.ts";
 import { pinsForMigrations } from "./moving-storage.ts";
 import { orderNestedGuests } from "./nested-guests.ts";
-import { bansOfPausedReplicas, decideAfterPromotions } from "./paused-replicas.ts";
 import { suspendPingCycles } from "./ping-cycles.ts";
 import { markPinnedMonitors } from "./pinned-monitors.ts";
 import { pinsOfCycling } from "./placement-cycles.ts";
@@ -73,7 +72,6 @@ export const PLACEMENT_RULES: readonly PlacementRule[] = [
   bansBesideFailed,
   bansBesideSplitGroups,
   bansWithoutLink,
-  bansOfPausedReplicas,
   pinsWithoutProvider,
   pinsUntilFollowed,
   avoidFailedTargets,
@@ -92,7 +90,6 @@ export const GRAPH_RULES: readonly GraphRule[] = [
   completeClones,
   markRechecks,
   markRetries,
-  decideAfterPromotions,
   markPinnedMonitors,
   markStopsBesideUsers,
   orderNestedGuests,

@@ -87,11 +87,11 @@ export function searchVanishedGuests({ actions }: Graph, { facts, decision }: Dr
   return { marks: [...labels, ...ends] };
 }
 
-/** The search ends the guest's stickiness, but its node may have state that the others lack. */
+/** A guest keeps its stickiness during the search, as any resource does during its recovery. */
 export function preferCrashSites({ facts }: Snapshot): readonly Amendment[] {
   return facts.crashedGuests.map((place) => ({
     ...place,
-    kind: "prefer",
+    kind: "stick",
     reason: "it ran there until it crashed",
   }));
 }
