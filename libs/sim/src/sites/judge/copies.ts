@@ -233,6 +233,13 @@ export class Copies {
     if (!isPromoted && copy.has.promoted) demote(copy);
   }
 
+  /** Called when a look finds no copy. No other call would show that a stray one has crashed. */
+  onNotFound(call: Call): void {
+    const copy = this.of(call);
+    const isOlder = copy.gainedAtMs.started < (copy.lookingSinceMs ?? -Infinity);
+    if (copy.isStray && isOlder && reaches(call, copy)) lose(copy, -Infinity);
+  }
+
   /** Also called when a copy is taken to another place. */
   onStartByHand(copy: Copy, place: string, nowMs: number): void {
     // After a crash or a stop by hand, the cluster still expects the copy

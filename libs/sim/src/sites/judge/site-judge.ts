@@ -476,6 +476,7 @@ export class SiteJudge {
 
   #onLookEnd(call: Call, rc: number, copy: Copy): void {
     const nowMs = this.#ports.now();
+    if (rc === RC.notRunning) this.#copies.onNotFound(call);
     copy.lookingSinceMs = null;
     copy.endedAtMs.set("look", nowMs);
     this.#lastWorkAtMs = nowMs;

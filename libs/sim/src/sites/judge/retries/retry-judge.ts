@@ -7,7 +7,7 @@ import { DyingDaemons } from "./dying-daemons.ts";
 import { FailedStarts, type FailureKind } from "./failed-starts.ts";
 import { GroundlessStops } from "./groundless-stops.ts";
 import { RetryTimes } from "./retry-times.ts";
-import { type Attempt, type Scene } from "./scene.ts";
+import { type Attempt, type Scene, started } from "./scene.ts";
 
 /** `passing` is a failure of a start or promotion that keeps nothing off the node. */
 export type Outcome = "ok" | "passing" | FailureKind;
@@ -51,8 +51,14 @@ export class RetryJudge {
 
   onBegin(attempt: Attempt, scene: Scene): void {
     this.#stops.observe(scene);
-    this.#object(this.#stops.judge(attempt, scene) ?? this.#daemons.judge(attempt, scene));
     const { id, node, task } = attempt;
+    // The instance whose retried promotion has failed still runs until this stop
+    const cleansUp = task === "stop" && this.#retried.has(keyOf(attempt));
+    const groundless = cleansUp ? null : this.#stops.judge(attempt, scene);
+    this.#object(groundless ?? this.#daemons.judge(attempt, scene));
+    // A copy that was started by hand on a banned node is stopped as soon as it is probed
+    if (task === "stop" && !cleansUp && scene.hostsOf(started(id)).includes(node))
+      this.#failures.onRunning(id, "start");
     const failure = this.#failures.on(id, node);
     if (!(task in GAINS)) return;
     if (failure === undefined) return void this.#retried.delete(keyOf(attempt));
