@@ -20,7 +20,7 @@ export interface FailedRun {
 
 type Messages = Partial<Record<FailureCause, RegExp>>;
 
-/** Of several causes, the one that allows the fewest retries counts. */
+/** If several causes are reported, the one that allows the fewest retries is used. */
 const CAUSES: readonly FailureCause[] = ["refusal", "timeout", "disk"];
 
 /**

@@ -13,7 +13,9 @@ export function storageUnitsOf({ id, activity, result, wants }: UnitStatus): rea
   return wants.filter((unit) => types.includes(unitTypeOf(unit)) || isFsck(unit));
 }
 
-/** Takes the failed unit, and all that `storageUnitsOf` leads to. Returns null if none explains it. */
+/**
+ * Takes the failed unit, and all that `storageUnitsOf` leads to. Returns null if none explains it.
+ */
 export function unitFailureCause(units: readonly UnitStatus[]): FailureCause | null {
   if (units.some(({ id, activeState }) => isFsck(id) && activeState === "failed")) return "refusal";
   if (units.some(({ result }) => result === "timeout")) return "timeout";

@@ -36,11 +36,15 @@ export interface GuestRecord {
   readonly stamp: number;
   /** Unless 0, only failed starts have raised the stamp above this one. It counts after a stop. */
   readonly unusedStamp: number;
-  /** Tells the state from its copies while it may change. "" after a stop, when any copy will do. */
+  /**
+   * Tells the state from its copies while it may change. "" after a stop, when any copy will do.
+   */
   readonly origin: string;
   /** `SIGNATURE@NODE` for each state that a probe has found before any was recorded. */
   readonly found: readonly string[];
-  /** `held`: a start was held for the TPM. `accepted`: the next start may use any state, or none. */
+  /**
+   * `held`: a start was held for the TPM. `accepted`: the next start may use any state, or none.
+   */
   readonly tpmDecision: string;
 }
 
@@ -70,7 +74,9 @@ const REMOVED_MAX = 100;
 /** Every monitor of a guest asks. */
 const known = new WeakMap<XmlElement, { readonly text: string; readonly records: GuestRecords }>();
 
-/** Returns the values that `config` can have, for each guest. A clone has no single set of disks. */
+/**
+ * Returns the values that `config` can have, for each guest. A clone has no single set of disks.
+ */
 export function configuredGuests({ root }: Cib): ReadonlyMap<ResourceId, readonly string[]> {
   return guestsIn(configurationOf(root));
 }

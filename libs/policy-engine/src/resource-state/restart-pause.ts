@@ -138,7 +138,9 @@ export function waitingRestarts(replica: Replica, wallMs: WallMs): readonly Rest
     .toSorted((a, b) => (streakKey(a) < streakKey(b) ? -1 : 1));
 }
 
-/** Returns the restart loops that go on: the next restart is planned, or has yet to prove itself. */
+/**
+ * Returns the restart loops that go on: the next restart is planned, or has yet to prove itself.
+ */
 export function loopingRestarts(replica: Replica, wallMs: WallMs): readonly FailureStreak[] {
   return [...replica.failureRows.values()]
     .flatMap((streak) => currentStreak(replica, streak) ?? [])

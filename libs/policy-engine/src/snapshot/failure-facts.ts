@@ -1,4 +1,6 @@
-/** Times the retries of failed starts, and lists restart loops. Source: docs/adr/0054-retries.md. */
+/**
+ * Times the retries of failed starts, and lists restart loops. Source: docs/adr/0054-retries.md.
+ */
 import { RETRY_LEVEL, type ResourceId, type WallMs } from "@quorate/core";
 import { type FailedStart, type Replica, isStanding, roleLostAtMs } from "@quorate/replica";
 import type { Facts, Retry } from "./facts.ts";
@@ -6,7 +8,10 @@ import type { Facts, Retry } from "./facts.ts";
 type Source = Pick<Replica, "cib" | "notes" | "featureLevel">;
 
 const FIRST_PAUSE_MS = 10_000;
-/** Leaves a start some seconds of the two minutes, and puts a try at the tenth minute. */
+/**
+ * Just under 2 minutes, so that a short start completes within that time. It also makes the eighth
+ * try fall on the tenth minute.
+ */
 const PAUSE_MS_MAX = 112_500;
 /** Later, a person may be repairing the data. An array can take longer than that to boot. */
 const LAST_TRY_MS = { ordinary: 10 * 60_000, disk: 60 * 60_000 };
@@ -48,7 +53,7 @@ function timesOf(
   const lastAtMs = sinceMs + LAST_TRY_MS[kind];
   const triedAtMs = Math.max(beganAtMs, skippedAtMs);
   if (triedAtMs >= lastAtMs) return undefined;
-  // A failure that is older than the outage says little about the present
+  // A node that failed before the outage began is tried at once
   const dueAtMs =
     Math.max(failedAtMs, skippedAtMs) < lostAtMs
       ? lostAtMs

@@ -21,7 +21,7 @@ export interface Site {
   readonly sparesGuests?: boolean;
   /** If true, judge/retries watches too. It knows only the steps of draw-retry-site.ts. */
   readonly judgesRetries?: boolean;
-  /** What the script is about, such as an entry of careless-episodes.ts. */
+  /** The topic of the script, such as an entry of careless-episodes.ts. */
   readonly episode?: string;
   readonly properties?: Pairs;
   readonly resources: readonly SiteResource[];

@@ -179,7 +179,9 @@ async function expectReportedData(
     expect(events.filter(({ message }) => message === report.uncommittedAlarm)).toHaveLength(1);
 }
 
-/** Adds the two properties that the DC writes after `upgrade finish`. One depends on the platform. */
+/**
+ * Adds the two properties that the DC writes after `upgrade finish`. One depends on the platform.
+ */
 function withOwn(configuration: string, current: string): string {
   const tolerance = /name="pause-tolerance" value="([^"]+)"/.exec(current)![1]!;
   const root = withOwnProperties(parseXml(`<cib>${configuration}</cib>`).value, {

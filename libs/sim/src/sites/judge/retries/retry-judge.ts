@@ -27,7 +27,9 @@ export class RetryJudge {
   readonly #times = new RetryTimes(this.#failures);
   readonly #daemons = new DyingDaemons(this.#failures);
   readonly #stops = new GroundlessStops();
-  /** The copies whose last start or promotion was a retry that has not succeeded, until their stop. */
+  /**
+   * The copies whose last start or promotion was a retry that has not succeeded, until their stop.
+   */
   readonly #retried = new Map<string, { readonly isTimed: boolean }>();
   /** The copies whose stop has failed, and whether it was that of a failed retry. */
   readonly #blocked = new Map<string, Attempt & { readonly followsRetry: boolean }>();

@@ -1,4 +1,6 @@
-/** The truth about a site that the judges of retries see, and where its constraints let things run. */
+/**
+ * The truth about a site that the judges of retries see, and where its constraints let things run.
+ */
 import type { Requests } from "../requests.ts";
 import type { Role } from "../rules.ts";
 import type { Service } from "../wanted-services.ts";
