@@ -146,6 +146,7 @@ export type { SinkAnswer, SinkCall, SinkModule } from "./sink-module.ts";
 export { DiskWait } from "./disk-stall-tracker.ts";
 export { SECRET_MASK, isSecretName, maskValue, parameterSecrets } from "./secrets.ts";
 export type { ValueContext } from "./secrets.ts";
+export { isValidSecretName, secretNameIn } from "./secret-reference.ts";
 export { CONSOLES_DOCUMENT, isConsoleUrl, parseConsoleUrls } from "./console-urls.ts";
 export { CANNOT_COMMIT, STABLE_UPTIME_MS } from "./alarm-status.ts";
 export type { AlarmStatus, DirectAlarm, SinkReach } from "./alarm-status.ts";

@@ -136,4 +136,3 @@ export type { SbdStatus } from "./types.ts";
 export { runSbd } from "./sbd/sbd-driver.ts";
 export type { SbdSender } from "./sbd/sbd-driver.ts";
 export { hasGivenWay } from "./gateway/preempt-power-status-queries.ts";
-export { SECRETS_DIRECTORY, secretNameIn } from "./devices/secret-reference.ts";

@@ -2,14 +2,9 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { QuorateError, STONITH_PLUGIN_DIRECTORIES } from "@quorate/core";
-import {
-  SECRETS_DIRECTORY,
-  CMAPCTL,
-  CMAPCTL_REMEDY,
-  isSbd,
-  needsCmapctl,
-} from "@quorate/fencing-gateway";
-import { runProcess } from "@quorate/runtime";
+import { CMAPCTL, CMAPCTL_REMEDY, isSbd, needsCmapctl } from "@quorate/fencing-gateway";
+import { DATA_DIRECTORY, runProcess } from "@quorate/runtime";
+import { secretDirectories } from "@quorate/runtime/input";
 import { driveApcMenu } from "./apc/apc-pdu-ssh-driver.ts";
 import { createApcPduSnmp } from "./apc/apc-pdu-snmp.ts";
 import { driveBaytech } from "./apc/baytech-pdu-ssh-driver.ts";
@@ -35,6 +30,8 @@ export function createAdapters(options: {
   readonly sbd?: SbdAdapterOptions;
   /** Default: no SSH host key is learned. */
   readonly hostKeys?: HostKeyStore;
+  /** `paths.data`, which has the shared secrets. Default: the standard directory. */
+  readonly data?: string;
 }): DeviceAdapter {
   const { environment = "", hostKeys } = options;
   const secrets = { secretScript: readSecretScript };
@@ -70,11 +67,7 @@ export function createAdapters(options: {
       await Promise.all(adapters.map(async (adapter) => adapter.close()));
     },
   };
-  const { CREDENTIALS_DIRECTORY: credentials } = process.env;
-  return withSecretFiles(all, [
-    ...(credentials === undefined ? [] : [credentials]),
-    SECRETS_DIRECTORY,
-  ]);
+  return withSecretFiles(all, secretDirectories(options.data ?? DATA_DIRECTORY));
 }
 
 /** Runs a password script and returns the first line of its output. */

@@ -34,7 +34,10 @@ function run(login: string): Promise<DeviceResult> {
 test.each([
   { login: "admin", want: "admin 5" },
   { login: "secret:apc", want: "*** 6" },
-  { login: "secret:none", want: "login: there is no secret none in /nonexistent or " },
+  {
+    login: "secret:none",
+    want: "login: this node has no secret none. Run: quorate secret set none",
+  },
   { login: "secret:../apc", want: "login: secret: must be followed by a plain file name" },
   { login: "secret:open", want: "/open is accessible to other users. Run: chmod 600 " },
 ])("$login: $want", async ({ login, want }) => {

@@ -75,7 +75,8 @@ export function createFencingGateway({
     clusterFile: join(config.paths.data, HOST_KEY_FILES.cluster),
     warn: (message) => log.warn({}, message),
   });
-  const drivers = createAdapters({ agentDirectories, environment, sbd, hostKeys });
+  const { data } = config.paths;
+  const drivers = createAdapters({ agentDirectories, environment, sbd, hostKeys, data });
   const adapters = withLastGoodMetadata(drivers, {
     file: join(config.paths.data, "fence-agents.json"),
     log,

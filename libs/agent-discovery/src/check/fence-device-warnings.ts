@@ -8,14 +8,9 @@ import {
   configuredNodes,
   similarName,
 } from "@quorate/cib";
-import type { Issue } from "@quorate/core";
-import {
-  SECRETS_DIRECTORY,
-  allFenceDevices,
-  readDeviceOptions,
-  sameName,
-  secretNameIn,
-} from "@quorate/fencing-gateway";
+import { type Issue, secretNameIn } from "@quorate/core";
+import { allFenceDevices, readDeviceOptions, sameName } from "@quorate/fencing-gateway";
+import { LOCAL_SECRETS_DIRECTORY } from "@quorate/runtime/input";
 import { type AgentEnvironment, remoteAgentsOf } from "../remote-agents.ts";
 
 export async function fenceDeviceWarnings(
@@ -38,9 +33,9 @@ export async function fenceDeviceWarnings(
     // A device that names no node at all has a warning of its own
     const texts = unknown.length === named.length ? [] : unknown.map((one) => nodeText(one, nodes));
     for (const name of Object.values(device.parameters).flatMap((one) => secretNameIn(one) ?? []))
-      if (isOnNode && (await isMissing(join(SECRETS_DIRECTORY, name))))
+      if (isOnNode && (await isMissing(join(LOCAL_SECRETS_DIRECTORY, name))))
         texts.push(
-          `this machine has no secret ${name} in ${SECRETS_DIRECTORY}. Create it on every node`,
+          `this machine has no secret ${name} in ${LOCAL_SECRETS_DIRECTORY}. Create it on every node`,
         );
     const { place } = changed.get(device.id)!;
     for (const text of texts)
