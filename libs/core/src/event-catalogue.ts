@@ -682,9 +682,10 @@ export const EVENT_CATALOGUE = {
   "cluster.document-changed": {
     severity: "info",
     meaning:
-      "The node addresses, the users, the cluster-wide recipients, or the web console's addresses or logins changed.",
+      "The node addresses, the users, the cluster-wide recipients, a shared file or secret, or the web console's addresses or logins changed.",
     facts: {
-      document: "`network`, `users`, `join-tokens`, `sinks`, `consoles` or `sessions`",
+      document:
+        "`network`, `users`, `join-tokens`, `sinks`, `consoles`, `sessions`, `file:PATH` or `secret:NAME`",
       by: "the user",
       changes: "what changed",
     },

@@ -117,3 +117,5 @@ export const ENDED_FAILURES_LEVEL = 10;
 export const RETRY_LEVEL = 10;
 /** From this level on, the DC writes `pause-tolerance` and `cluster-name` if they are unset. */
 export const OWN_PROPERTIES_LEVEL = 10;
+/** From this level on, the cluster stores shared files and secrets. */
+export const SHARED_ITEMS_LEVEL = 10;

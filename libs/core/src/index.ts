@@ -88,6 +88,7 @@ export {
   FIXED_NODES_LEVEL,
   MACHINE_IDENTITY_LEVEL,
   OWN_PROPERTIES_LEVEL,
+  SHARED_ITEMS_LEVEL,
   PLUG_READINGS_LEVEL,
   LINK_FAULTS_LEVEL,
   LOOK_LEVEL,
@@ -158,6 +159,14 @@ export {
   sharedSinksText,
 } from "./shared-sinks.ts";
 export type { SharedSink } from "./shared-sinks.ts";
+export {
+  SHARED_LIMITS,
+  fileDocument,
+  secretDocument,
+  sharedItemOf,
+  sharedItems,
+} from "./shared-items.ts";
+export type { SharedItem, SharedKind } from "./shared-items.ts";
 export { FAILURE_REQUEST } from "./failure-request.ts";
 export {
   EXPECTED_PAUSE_ATTRIBUTE,

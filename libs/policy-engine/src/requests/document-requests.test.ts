@@ -48,3 +48,37 @@ test("the recipients document raises no event, and a silence change names only i
   const eventLog = new Set(cluster.eventLog.slice(before).map((text) => text.slice("n1: ".length)));
   expect([...eventLog]).toEqual(["root changed the notification silences"]);
 });
+
+test("a shared item is replicated and deleted, and its events never have its text", () => {
+  const cluster = new Cluster();
+  const stored = () => cluster.engines.get("n2")!.replica.documents.get("secret:pdu");
+  const before = cluster.eventLog.length;
+  expect(ask(cluster, { ...put(0, "tiger", "secret:pdu"), changes: "tiger" })).toBe("ok");
+  expect(ask(cluster, put(0, "lion", "secret:pdu"))).toMatch(/was changed concurrently/);
+  expect(ask(cluster, put(stored()!.version, "lion", "secret:pdu"))).toBe("ok");
+  expect(stored()?.text).toBe("lion");
+  expect(ask(cluster, put(stored()!.version, "", "secret:pdu"))).toBe("ok");
+  expect(stored()).toBeUndefined();
+  const eventLog = new Set(cluster.eventLog.slice(before).map((text) => text.slice("n1: ".length)));
+  expect([...eventLog]).toEqual(
+    ["added", "changed", "removed"].map((verb) => `root ${verb} the shared secret pdu`),
+  );
+});
+
+test("shared items have limits of their own, and take no other document's place", () => {
+  const cluster = new Cluster();
+  const large = "x".repeat(32 * 1_024);
+  expect(ask(cluster, put(0, `${large}x`, "secret:large"))).toMatch(/too large/);
+  for (let i = 0; i < 32; i++) expect(ask(cluster, put(0, large, `secret:s${i}`))).toBe("ok");
+  expect(ask(cluster, put(0, "x", "secret:one-more"))).toMatch(/no room/);
+  expect(ask(cluster, put(0, large, "file:/etc/motd"))).toBe("ok");
+  expect(ask(cluster, put(0, "x"))).toBe("ok");
+  for (const name of ["secret:../x", "secret:", "file:etc/motd", "file:/a\nb"])
+    expect(ask(cluster, put(0, "x", name))).not.toBe("ok");
+});
+
+test("a cluster below level 10 stores no shared item", () => {
+  const cluster = new Cluster();
+  for (const { replica } of cluster.engines.values()) replica.featureLevel = 9;
+  expect(ask(cluster, put(0, "x", "secret:pdu"))).toMatch(/keeps 16 documents/);
+});

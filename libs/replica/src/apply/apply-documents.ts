@@ -11,10 +11,13 @@ import {
   type LogIndex,
   POWER_ON_LEVEL,
   SETTLED_REVISION_LEVEL,
+  SHARED_ITEMS_LEVEL,
+  sharedItemOf,
 } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
+import { applySharedItem } from "./apply-shared-items.ts";
 
 type ChangeDocument = Extract<Command, { kind: "document" }>;
 
@@ -27,6 +30,8 @@ const DOCUMENTS_MAX = 16;
 
 export function applyDocument(replica: Replica, index: LogIndex, command: ChangeDocument): Applied {
   const { name, text } = command;
+  const item = replica.featureLevel >= SHARED_ITEMS_LEVEL ? sharedItemOf(name) : null;
+  if (item !== null) return applySharedItem(replica, index, command, item);
   const error = errorOf(replica, command);
   if (error !== null) return { events: [], error };
   if (replica.documents.get(name)?.text === text) return { events: [], error: null };
@@ -77,7 +82,8 @@ function errorOf({ documents }: Replica, command: ChangeDocument): Applied["erro
     const message = `the document "${name}" was changed concurrently: read it again and retry`;
     return { code: "QUORATE_CIB_STALE", message };
   }
-  const isFull = present === 0 && documents.size >= DOCUMENTS_MAX;
+  const isFull =
+    present === 0 && [...documents.keys()].filter((one) => NAME.test(one)).length >= DOCUMENTS_MAX;
   if (NAME.test(name) && text.length <= TEXT_LENGTH_MAX && !isFull) return null;
   const message = `the cluster keeps ${DOCUMENTS_MAX} documents of ${TEXT_LENGTH_MAX} characters at most`;
   return { code: "QUORATE_USAGE", message };

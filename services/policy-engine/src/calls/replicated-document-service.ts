@@ -3,7 +3,7 @@
  * list.
  */
 import { seesSecrets } from "@quorate/access";
-import { QuorateError, SINKS_DOCUMENT } from "@quorate/core";
+import { QuorateError, SINKS_DOCUMENT, sharedItemOf } from "@quorate/core";
 import { SETTLED_REVISION_DOCUMENT } from "@quorate/replica";
 import { type Logger, rpcHandler } from "@quorate/runtime";
 import {
@@ -31,6 +31,7 @@ export function createDocumentService(parts: DocumentServiceParts): {
   const { engine, callerOf, log } = parts;
 
   function get({ name }: GetDocumentRequestProto, call: object): GetDocumentResponseProto {
+    refuseSharedItem(name);
     const { version = 0, text = "" } = engine.replica.documents.get(name) ?? {};
     const isMasked =
       name === SINKS_DOCUMENT &&
@@ -40,6 +41,7 @@ export function createDocumentService(parts: DocumentServiceParts): {
   }
 
   async function put(request: PutDocumentRequestProto): Promise<PutDocumentResponseProto> {
+    refuseSharedItem(request.name);
     if (request.name === SETTLED_REVISION_DOCUMENT)
       throw new QuorateError("QUORATE_UNSAFE", `only the cluster may write "${request.name}"`);
     if (request.name === SINKS_DOCUMENT) checkSinksText(request.text);
@@ -52,4 +54,11 @@ export function createDocumentService(parts: DocumentServiceParts): {
     putDocument: rpcHandler(put, log),
   };
   return { definition: DocumentServiceService, implementation };
+}
+
+/** Files and secrets have services of their own, which guard their contents. */
+function refuseSharedItem(name: string): void {
+  const item = sharedItemOf(name);
+  if (item === null) return;
+  throw new QuorateError("QUORATE_USAGE", `use \`quorate ${item.kind}\` for a shared ${item.kind}`);
 }

@@ -145,6 +145,13 @@ test.skipIf(process.getuid?.() !== 0)("closes a stream when its user loses acces
   await expect(observer.status()).rejects.toMatchObject({ code: "QUORATE_FORBIDDEN" });
 });
 
+test.each(["secret:pdu", "file:/etc/motd"])("the document calls refuse %s", async (name) => {
+  const refusal = { code: "QUORATE_USAGE" };
+  await expect(root.getDocument(name)).rejects.toMatchObject(refusal);
+  const change = { name, expected: 0, text: "x", by: "test" };
+  await expect(root.putDocument(change)).rejects.toMatchObject(refusal);
+});
+
 async function addUser(name: string, role: string): Promise<void> {
   const xml = `<acl_target id="${name}"><role id="${role}"/></acl_target>`;
   await root.cibApply({ kind: "create", section: "acls", xml, parentId: null }, "test");
