@@ -137,7 +137,11 @@ export const CLUSTER_STEPS: Readonly<Record<string, Step>> = {
     takes: ["node"],
     isHarmless: true,
     calls: ["ClearQuarantine"],
-    perform: (at, node) => at.request({ kind: "drill", change: { kind: "clear", nodes: [node] } }),
+    perform(at, node) {
+      // The command vouches for the cabling, so the cluster cannot survive a false one
+      if (at.world.power.hasWrongOutlets) return;
+      at.request({ kind: "drill", change: { kind: "clear", nodes: [node] } });
+    },
   },
   fence: {
     weight: 1,

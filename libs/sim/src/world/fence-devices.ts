@@ -273,6 +273,11 @@ export class FenceDevices {
     return this.#spoiled.has(node) || this.miswired.has(node);
   }
 
+  /** True until `healAll` has corrected the outlets that `spoil` made wrong. */
+  get hasWrongOutlets(): boolean {
+    return this.#outlets.hasFlaws;
+  }
+
   /** Switches one outlet on or off at the device. */
   switchByHand(device: string, node: NodeName, isOn = true): void {
     this.#outlets.set(device, node, isOn);
