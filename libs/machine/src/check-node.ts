@@ -1,7 +1,7 @@
 /**
  * The node check: gathers the facts that decide whether this machine could take over resources and
- * fence its peers. Unlike `gatherFacts` it probes no address, so it can be repeated. Its only use
- * of the network is a login to libvirt on the targets of migrations.
+ * fence its peers. Unlike `gatherFacts` it probes no address, so it can be repeated. It uses the
+ * network only to resolve the names of PVFS2 servers, and to log in to libvirt on other nodes.
  */
 import type { Cib } from "@quorate/cib";
 import { type Fact, type AgentNeed, type NodeFacts, mayRunOn } from "@quorate/health";

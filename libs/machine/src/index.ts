@@ -15,6 +15,7 @@ export { isKdumpLoaded, whyPanicIsSilent } from "./inspect-panic.ts";
 export type { AgentNeed } from "@quorate/health";
 export { inspectSetup } from "./inspect-setup.ts";
 export { addedPvfs2Faults } from "./inspect-pvfs2.ts";
+export { resolveIpv4 } from "./resolve-host-names.ts";
 export { absentDevices } from "./inspect-block-devices.ts";
 export { INVENTORY_MS, diskInventory } from "./inspect-disk-inventory.ts";
 export { findBootStarts } from "./inspect-boot.ts";

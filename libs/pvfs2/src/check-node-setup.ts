@@ -3,59 +3,81 @@
  * Changes and the readiness show the result. It never decides a start, a monitor or a stop.
  */
 import type { Cib } from "@quorate/cib";
+import type { AddressesOf, NameFault } from "./check-host-names.ts";
 import { checkPvfs2 } from "./check-pvfs2.ts";
 import { checkServers } from "./check-servers.ts";
 import { type ClusterPart, clusterParts } from "./cib-resources.ts";
 import type { Finding } from "./finding.ts";
-import { HOSTS_FILE, parseHosts } from "./parse-hosts.ts";
 import { type Pvfs2Config, readPvfs2Config } from "./pvfs2-config.ts";
 import { pathsOf } from "./storage-paths.ts";
 
 export interface NodeSetup {
-  /** The errors and warnings, each as one line. */
+  /** The errors and warnings, each as one line. Those about host names are in `nameFaults`. */
   readonly faults: readonly string[];
+  readonly nameFaults: readonly NameFault[];
   /** For each file, the settings on which all nodes must agree. */
   readonly layouts: readonly { readonly path: string; readonly layout: string }[];
 }
 
-/** Returns the files that `checkNodeSetup` needs; none if the CIB has no server. */
+/** A file system's configuration, and the resources that read it. */
+export interface SetupConfig {
+  readonly path: string;
+  readonly config: Pvfs2Config;
+  readonly users: readonly string[];
+}
+
+/** Returns the files that `readSetup` needs; none if the CIB has no server. */
 export function setupFilesOf(cib: Pick<Cib, "root">): readonly string[] {
-  const { daemons } = clusterParts(cib);
-  if (daemons.length === 0) return [];
-  const named = daemons.flatMap((one) => [fileOf(one, "fsconfig"), fileOf(one, "serverconfig")]);
-  return [...new Set([HOSTS_FILE, ...named])].filter((path) => path.startsWith("/"));
+  return filesOf(clusterParts(cib).daemons);
 }
 
 /** A file that `texts` lacks is skipped: the agent's validation reports it. */
-export function checkNodeSetup(
+export function readSetup(
   cib: Pick<Cib, "root">,
   texts: ReadonlyMap<string, string>,
-): NodeSetup {
-  const parts = clusterParts(cib);
-  const addressesOf = parseHosts(texts.get(HOSTS_FILE) ?? "");
-  const paths = new Set(parts.daemons.map((one) => fileOf(one, "fsconfig")));
-  const checked = [...paths]
-    .filter((path) => texts.has(path))
-    .map((path) => {
-      const users = parts.daemons.filter((one) => fileOf(one, "fsconfig") === path);
-      const names = new Set([path, ...users.map((one) => fileOf(one, "serverconfig"))]);
-      const files = [...names].flatMap((name) => {
+): readonly SetupConfig[] {
+  const usersByPath = Map.groupBy(clusterParts(cib).daemons, (one) => fileOf(one, "fsconfig"));
+  return [...usersByPath]
+    .filter(([path]) => texts.has(path))
+    .map(([path, users]) => {
+      const files = filesOf(users).flatMap((name) => {
         const text = texts.get(name);
         return text === undefined ? [] : { name, text };
       });
-      const config = readPvfs2Config(files);
-      const facts = { cib, budget: null, addressesOf, users: users.map(({ id }) => id) };
-      return { path, layout: layoutOf(config), findings: checkPvfs2(config, facts).findings };
+      return { path, config: readPvfs2Config(files), users: users.map(({ id }) => id) };
     });
-  const findings = [...checkServers(parts), ...checked.flatMap((one) => one.findings)];
+}
+
+export function checkNodeSetup(
+  cib: Pick<Cib, "root">,
+  setup: readonly SetupConfig[],
+  addressesOf: AddressesOf,
+): NodeSetup {
+  const checks = setup.map(({ config, users }) =>
+    checkPvfs2(config, { cib, budget: null, addressesOf, users }),
+  );
+  const nameFaults = checks.flatMap(({ names }) => names.faults);
+  const ofNames = new Set(nameFaults.map(({ finding }) => finding));
+  const findings = [
+    ...checkServers(clusterParts(cib)),
+    ...checks.flatMap((one) => one.findings),
+  ].filter((one) => one.severity !== "advice" && !ofNames.has(one));
   return {
-    faults: [...new Set(findings.filter(({ severity }) => severity !== "advice").map(lineOf))],
-    layouts: checked.map(({ path, layout }) => ({ path, layout })),
+    faults: [...new Set(findings.map(lineOf))],
+    nameFaults,
+    layouts: setup.map(({ path, config }) => ({ path, layout: layoutOf(config) })),
   };
 }
 
+function filesOf(daemons: readonly ClusterPart[]): readonly string[] {
+  const named = daemons.flatMap((one) => [fileOf(one, "fsconfig"), fileOf(one, "serverconfig")]);
+  return [...new Set(named)].filter((path) => path !== "");
+}
+
+/** Agents run in the root directory, which the relative paths in the CIB of 2007 rely on. */
 function fileOf({ parameters }: ClusterPart, name: string): string {
-  return parameters.get(name) ?? "";
+  const path = parameters.get(name) ?? "";
+  return path === "" ? "" : `/${path}`.replaceAll(/\/+/g, "/");
 }
 
 /** Has no line number, so that nodes whose files differ only in comments report the same. */

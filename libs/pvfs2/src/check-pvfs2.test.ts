@@ -1,6 +1,6 @@
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
-import { checkNodeSetup, setupFilesOf } from "./check-node-setup.ts";
+import { checkNodeSetup, readSetup, setupFilesOf } from "./check-node-setup.ts";
 import { checkPvfs2 } from "./check-pvfs2.ts";
 import type { FailoverTime } from "./check-retries.ts";
 import { type ConfFile, readPvfs2Config } from "./pvfs2-config.ts";
@@ -61,10 +61,11 @@ interface Given {
   readonly resources?: string;
   readonly constraints?: string;
   readonly budget?: FailoverTime;
+  /** The addresses of each name, separated by spaces. Other names get no answer. */
   readonly hosts?: Readonly<Record<string, string>>;
 }
 
-const HOSTS = { virtualnode2: "10.0.0.2" };
+const HOSTS: Readonly<Record<string, string>> = { virtualnode2: "10.0.0.2" };
 
 function cibOf({ resources, constraints = "" }: Given) {
   const xml = `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
@@ -80,8 +81,12 @@ function check(given: Given) {
   return checkPvfs2(readPvfs2Config([{ name: "fs.conf", text: conf }, ...more]), {
     cib: cibOf(given),
     budget: given.budget ?? { resource: "g1", maxMs: 100_000 },
-    addressesOf: (host) => (Object.hasOwn(hosts, host) ? [hosts[host as keyof typeof hosts]!] : []),
+    addressesOf: (host) => hosts[host]?.split(" ").filter(Boolean) ?? null,
   });
+}
+
+function checkNode(cib: ReturnType<typeof cibOf>, files: Readonly<Record<string, string>>) {
+  return checkNodeSetup(cib, readSetup(cib, new Map(Object.entries(files))), () => ["10.0.0.2"]);
 }
 
 function linesOf({ findings }: Pick<ReturnType<typeof check>, "findings">): string {
@@ -93,7 +98,7 @@ function linesOf({ findings }: Pick<ReturnType<typeof check>, "findings">): stri
 }
 
 test("a valid configuration has no findings and nothing unchecked", () => {
-  expect(check({})).toStrictEqual({ findings: [], unchecked: [] });
+  expect(check({})).toMatchObject({ findings: [], unchecked: [] });
 });
 
 /** `change` holds the text to replace and its replacement. */
@@ -239,7 +244,7 @@ test("colocations and orders count as a group does", () => {
   );
   const orders = forBoth((at) => order(`ip${at}`, `fs${at}`) + order(`fs${at}`, `pvfs${at}`));
   const constraints = COLOCATED + orders;
-  expect(check({ resources, constraints })).toStrictEqual({ findings: [], unchecked: [] });
+  expect(check({ resources, constraints })).toMatchObject({ findings: [], unchecked: [] });
 });
 
 const orderSet = (more: string): string =>
@@ -326,11 +331,11 @@ test("a resource that was corrected or deleted still learns of its possible twin
 });
 
 test("a node checks each resource against its own file", () => {
-  const files = withParameter("fsconfig", { pvfs1: "/a.conf", pvfs2: "/b.conf" });
+  const files = withParameter("fsconfig", { pvfs1: "/a.conf", pvfs2: "b.conf" });
   const cib = cibOf({ resources: withParameter("fsname", { pvfs2: "other" }, files) });
-  expect(setupFilesOf(cib)).toStrictEqual(["/etc/hosts", "/a.conf", "/b.conf"]);
+  expect(setupFilesOf(cib)).toStrictEqual(["/a.conf", "/b.conf"]);
   const faultsWith = (other: string) =>
-    checkNodeSetup(cib, new Map(Object.entries({ "/a.conf": GOOD, "/b.conf": other }))).faults;
+    checkNode(cib, { "/a.conf": GOOD, "/b.conf": other }).faults;
   const renamed = GOOD.replace("Name pvfs2-fs", "Name other");
   expect(faultsWith(renamed)).toStrictEqual([]);
   expect(faultsWith(renamed.replace("Data YES", "Data no"))).toStrictEqual([
@@ -352,25 +357,70 @@ test.each([
   "files that differ in $name have the same layout: $isSame",
   ({ change: [old, now], isSame }) => {
     const cib = cibOf({ resources: withParameter("fsconfig", { pvfs1: "/a", pvfs2: "/a" }) });
-    const layoutOf = (text: string) =>
-      checkNodeSetup(cib, new Map([["/a", text]])).layouts[0]!.layout;
+    const layoutOf = (text: string) => checkNode(cib, { "/a": text }).layouts[0]!.layout;
     expect(layoutOf(GOOD) === layoutOf(GOOD.replace(old, now))).toBe(isSame);
   },
 );
 
-test("an unresolvable host name is reported as unchecked", () => {
+const withMetadata = (...aliases: readonly string[]): string => {
+  const ranges = aliases.map((alias, at) => `Range ${alias} ${at}1-${at}9\n`).join("");
+  return GOOD.replace("<StorageHints>", `<MetaHandleRanges>\n${ranges}</MetaHandleRanges>\n$&`);
+};
+
+test.each([
+  { found: "", want: 'does not resolve: add "10.0.0.2 virtualnode2" to /etc/hosts' },
+  { found: "10.0.0.1", want: "resolves to 10.0.0.1, not to its virtual address: make" },
+  { found: "10.0.0.2 127.0.1.1", want: "resolves to 127.0.1.1, not to its virtual address" },
+])("a name with the addresses [$found] is one error", ({ found, want }) => {
+  expect(check({ hosts: { virtualnode2: found } }).findings).toMatchObject([
+    { severity: "error", line: 10, message: expect.stringContaining(want) },
+  ]);
+});
+
+test.each([
+  { name: "a data server needs no peer", conf: withMetadata("v2"), want: [["pvfs2"], []] },
+  { name: "a metadata server does", conf: withMetadata("v1", "v2"), want: [["pvfs2"], ["pvfs1"]] },
+  {
+    name: "a server that binds all addresses starts without its own name",
+    conf: withMetadata("v1").replace("Server v2", "$&\nTCPBindSpecific no"),
+    want: [[], ["pvfs1"]],
+  },
+])("a missing name: $name", ({ conf, want }) => {
+  const { faults } = check({ conf, hosts: { virtualnode2: "" } }).names;
+  expect(faults.flatMap(({ failing, isolated }) => [failing, isolated])).toStrictEqual(want);
+});
+
+test("a server that cannot bind fails, whatever other names it lacks", () => {
+  const conf = withMetadata("v1", "v2").replace("10.0.0.1:", "virtualnode1:");
+  const { faults } = check({ conf, hosts: { virtualnode1: "", virtualnode2: "" } }).names;
+  expect(faults).toMatchObject([
+    { failing: ["pvfs1"], isolated: [] },
+    { failing: ["pvfs2"], isolated: [] },
+  ]);
+});
+
+test("a mistyped ip is not blamed on a name that leads to the group's address", () => {
+  const resources = CLUSTER.replace(/(id="pvfs2-ip".*?)10\.0\.0\.2/, "$110.0.0.9");
+  const found = check({ resources });
+  expect(found.names.faults).toStrictEqual([]);
+  expect(linesOf(found)).toContain("v2 is virtualnode2 (10.0.0.2), port 3334, and pvfs2 has ip");
+});
+
+test("a host name without an answer is reported as unchecked", () => {
   const { findings, unchecked } = check({ hosts: {} });
   expect([findings, unchecked]).toStrictEqual([
     [],
-    [
-      "whether host names resolve to the virtual addresses: the local /etc/hosts lacks virtualnode2",
-    ],
+    ["whether host names resolve to the virtual addresses: no answer for virtualnode2"],
   ]);
 });
 
 test("lists the checks that were skipped without a CIB", () => {
   const config = readPvfs2Config([{ name: "fs.conf", text: GOOD }]);
-  const { findings, unchecked } = checkPvfs2(config, { cib: null, budget: null });
+  const { findings, unchecked } = checkPvfs2(config, {
+    cib: null,
+    budget: null,
+    addressesOf: () => ["10.0.0.2"],
+  });
   expect([findings, unchecked.length]).toStrictEqual([[], 3]);
 });
 
@@ -388,7 +438,7 @@ const oldResources = CLUSTER.replaceAll(
 test("accepts PVFS2 2.6 files in any order", () => {
   const more = [serverFile(2, "virtualnode2"), serverFile(1, "10.0.0.1")];
   const given = { conf: OLD_FORM, more, resources: oldResources };
-  expect(check(given)).toStrictEqual({ findings: [], unchecked: [] });
+  expect(check(given)).toMatchObject({ findings: [], unchecked: [] });
   expect(check({ ...given, hosts: {} }).findings, "found by its file").toStrictEqual([]);
   const moved = more.map((file) => ({ ...file, text: file.text.replace("/san/1", "/data") }));
   expect(linesOf(check({ ...given, more: moved }))).toMatch(

@@ -5,7 +5,8 @@
 import type { Cib } from "@quorate/cib";
 import { checkBinding } from "./check-bind-address.ts";
 import { type ServerProgram, checkDatabase } from "./check-database.ts";
-import { type AddressesOf, checkResources } from "./check-resources.ts";
+import { type AddressesOf, type NameCheck, checkHostNames } from "./check-host-names.ts";
+import { type ResourceCheck, checkResources } from "./check-resources.ts";
 import { type FailoverTime, checkRetries } from "./check-retries.ts";
 import { checkServers } from "./check-servers.ts";
 import { checkSharedPaths, checkSync } from "./check-storage.ts";
@@ -18,6 +19,7 @@ export interface ClusterFacts {
   readonly cib: Pick<Cib, "root"> | null;
   /** The longest failover time, or null if it is unknown. */
   readonly budget: FailoverTime | null;
+  /** Resolves the names of `hostNamesOf`. Default: all are unknown. */
   readonly addressesOf?: AddressesOf;
   /** The ids of the PVFS2 resources that read this configuration. Default: all. */
   readonly users?: readonly string[];
@@ -29,19 +31,27 @@ export interface Pvfs2Check {
   /** Sorted by file and line. Findings about the CIB come last. */
   readonly findings: readonly Finding[];
   readonly unchecked: readonly string[];
+  /** The details of the findings about host names. */
+  readonly names: NameCheck;
 }
 
+const NAMED_MAX = 4;
+
 export function checkPvfs2(config: Pvfs2Config, facts: ClusterFacts): Pvfs2Check {
-  const { cib, budget, addressesOf = () => [], programs = [] } = facts;
+  const { cib, budget, addressesOf = () => null, programs = [] } = facts;
   // If parsing reported problems and found no server, skip the remaining checks
   if (config.servers.length === 0 && config.findings.length > 0) {
-    return { findings: inOrder(config.findings), unchecked: [] };
+    return {
+      findings: inOrder(config.findings),
+      unchecked: [],
+      names: { faults: [], unknown: [] },
+    };
   }
-  const numeric: AddressesOf = (host) => (/^[\d.]+$/.test(host) ? [host] : addressesOf(host));
   const parts = cib === null ? null : clusterParts(cib);
   const users = parts?.daemons.filter(({ id }) => facts.users?.includes(id) ?? true) ?? [];
   const cluster =
-    parts === null ? NO_CLUSTER : checkResources(config, parts, { addressesOf: numeric, users });
+    parts === null ? NO_CLUSTER : checkResources(config, parts, { addressesOf, users });
+  const names = checkHostNames(config, cluster.managed, addressesOf);
   const databases = programs.map(checkDatabase);
   const findings = [
     ...config.findings,
@@ -51,6 +61,7 @@ export function checkPvfs2(config: Pvfs2Config, facts: ClusterFacts): Pvfs2Check
     ...checkSharedPaths(config),
     ...checkRetries(config, budget),
     ...databases.flatMap((one) => one.findings),
+    ...names.faults.map(({ finding }) => finding),
     ...cluster.findings,
     ...(parts === null ? [] : checkServers(parts)),
   ];
@@ -60,23 +71,32 @@ export function checkPvfs2(config: Pvfs2Config, facts: ClusterFacts): Pvfs2Check
     ...(lacking.length === 0
       ? []
       : [`the storage of ${lacking.join(", ")}: also pass each server's server.conf`]),
+    ...unknownNames(names.unknown),
     ...cluster.unchecked,
     ...new Set(databases.flatMap((one) => one.unchecked)),
     ...(cib !== null && budget === null
       ? ["whether clients outlast a failover: quorate budget finds no failover time in this CIB"]
       : []),
   ];
-  return { findings: inOrder(findings), unchecked };
+  return { findings: inOrder(findings), unchecked, names };
 }
 
-const NO_CLUSTER = {
+function unknownNames(hosts: readonly string[]): readonly string[] {
+  if (hosts.length === 0) return [];
+  const more = hosts.length > NAMED_MAX ? ` and ${hosts.length - NAMED_MAX} more` : "";
+  const named = `${hosts.slice(0, NAMED_MAX).join(", ")}${more}`;
+  return [`whether host names resolve to the virtual addresses: no answer for ${named}`];
+}
+
+const NO_CLUSTER: ResourceCheck = {
   findings: [],
+  managed: new Map(),
   unchecked: [
     "whether the servers use virtual addresses",
     "whether their storage moves with them",
     "whether clients outlast a failover",
   ],
-} as const;
+};
 
 function noServers({ fileSystems }: Pvfs2Config): Finding {
   const message = "there are no servers: add <Aliases> with an Alias for each server";

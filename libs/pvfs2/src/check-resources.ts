@@ -2,19 +2,18 @@
  * Checks that the cluster moves a PVFS2 server together with its IP address and the file system
  * that holds its storage space.
  */
+import { type AddressesOf, type ManagedServer, isNumeric } from "./check-host-names.ts";
 import { checkOrder } from "./check-servers.ts";
 import { type ClusterPart, type ClusterParts, ipOf, portOf } from "./cib-resources.ts";
 import type { Finding } from "./finding.ts";
 import type { Pvfs2Config, Pvfs2Server, ServerAddress } from "./pvfs2-config.ts";
 import { isWithin, ownersByPath, pathsOf, plainPath } from "./storage-paths.ts";
 
-/** Resolves a host name to numeric addresses. Returns an empty list if the name is unknown. */
-export type AddressesOf = (host: string) => readonly string[];
-
 export interface ResourceCheck {
   readonly findings: readonly Finding[];
   /** The checks that were skipped, and why. */
   readonly unchecked: readonly string[];
+  readonly managed: ReadonlyMap<Pvfs2Server, ManagedServer>;
 }
 
 /** The PVFS2 agent's default for its `fsname` parameter. */
@@ -24,38 +23,22 @@ const NAME_DEFAULT = "pvfs2-fs";
 export function checkResources(
   config: Pvfs2Config,
   parts: ClusterParts,
-  { addressesOf, users }: Pick<ServerFacts, "addressesOf" | "users">,
+  { addressesOf, users }: Pick<ServerFacts, "users"> & { readonly addressesOf: AddressesOf },
 ): ResourceCheck {
-  const unknown = new Set<string>();
-  const lookUp: AddressesOf = (host) => {
-    const known = addressesOf(host);
-    if (known.length === 0) unknown.add(host);
-    return known;
-  };
   const paths = ownersByPath(config.servers);
   const facts: ServerFacts = {
     parts,
     users,
-    addressesOf: lookUp,
+    addressesOf: (host) => (isNumeric(host) ? [host] : (addressesOf(host) ?? [])),
     isShared: (path) => (paths.get(path)?.owners.length ?? 0) > 1,
   };
   const checks = config.servers.map((server) => new ServerCheck(server, facts).run());
   const ofCluster = users.flatMap((daemon) => checkDaemon(daemon, config));
   return {
     findings: [...checks.flatMap(({ findings }) => findings), ...ofCluster],
-    unchecked: [...namesText([...unknown]), ...checks.flatMap(({ unchecked }) => unchecked)],
+    unchecked: checks.flatMap(({ unchecked }) => unchecked),
+    managed: new Map(checks.flatMap(({ managed }) => [...managed])),
   };
-}
-
-const NAMED_MAX = 4;
-
-function namesText(hosts: readonly string[]): readonly string[] {
-  if (hosts.length === 0) return [];
-  const more = hosts.length > NAMED_MAX ? ` and ${hosts.length - NAMED_MAX} more` : "";
-  const named = `${hosts.slice(0, NAMED_MAX).join(", ")}${more}`;
-  return [
-    `whether host names resolve to the virtual addresses: the local /etc/hosts lacks ${named}`,
-  ];
 }
 
 /**
@@ -86,7 +69,7 @@ function checkDaemon(daemon: ClusterPart, config: Pvfs2Config): readonly Finding
 interface ServerFacts {
   readonly parts: ClusterParts;
   readonly users: readonly ClusterPart[];
-  readonly addressesOf: AddressesOf;
+  readonly addressesOf: (host: string) => readonly string[];
   /**
    * Returns true if several servers keep their data in `path`. A separate check reports shared
    * paths.
@@ -98,10 +81,11 @@ class ServerCheck {
   readonly #server: Pvfs2Server;
   readonly #parts: ClusterParts;
   readonly #users: readonly ClusterPart[];
-  readonly #addressesOf: AddressesOf;
+  readonly #addressesOf: ServerFacts["addressesOf"];
   readonly #isShared: ServerFacts["isShared"];
   readonly #findings: Finding[] = [];
   readonly #unchecked: string[] = [];
+  readonly #resources = new Map<Pvfs2Server, ManagedServer>();
   /** The resources whose order was checked. Data and metadata usually share one. */
   readonly #ordered = new Set<ClusterPart>();
 
@@ -123,7 +107,7 @@ class ServerCheck {
       if (daemon !== undefined) this.#managed(daemon, address);
       else if (this.#daemonAt(address, this.#parts.daemons) === undefined) this.#unmanaged(address);
     }
-    return { findings: this.#findings, unchecked: this.#unchecked };
+    return { findings: this.#findings, unchecked: this.#unchecked, managed: this.#resources };
   }
 
   /**
@@ -174,7 +158,12 @@ class ServerCheck {
       this.#error(`${daemon.id} lacks the parameter ip, the virtual address of ${alias}`);
       return;
     }
-    const isOther = known.length > 0 && !known.includes(ip);
+    const moving = this.#parts.addresses.filter((one) => this.#parts.moveTogether(one, daemon));
+    const virtual = [ip, ...moving.map(ipOf)].filter(isNumeric);
+    this.#resources.set(this.#server, { daemon: daemon.id, addresses: virtual });
+    // `checkHostNames` reports a name that leads out of the group
+    const isTrusted = isNumeric(address.host) || known.some((one) => virtual.includes(one));
+    const isOther = isTrusted && !known.includes(ip);
     if (isOther || String(address.port) !== port) {
       const host = isOther ? ip : address.host;
       const own = `${hostText(address.host, known)}, port ${address.port ?? "missing"}`;

@@ -1,7 +1,9 @@
 export { checkPvfs2 } from "./check-pvfs2.ts";
 export type { ClusterFacts, Pvfs2Check } from "./check-pvfs2.ts";
-export { checkNodeSetup, setupFilesOf } from "./check-node-setup.ts";
-export { HOSTS_FILE, parseHosts } from "./parse-hosts.ts";
+export { checkNodeSetup, readSetup, setupFilesOf } from "./check-node-setup.ts";
+export type { SetupConfig } from "./check-node-setup.ts";
+export { hostNamesOf } from "./check-host-names.ts";
+export type { AddressesOf } from "./check-host-names.ts";
 export { fileSystemsOfServers, mountPointsOf, twinsOf } from "./related-resources.ts";
 export type { FailoverTime } from "./check-retries.ts";
 export { clusterParts } from "./cib-resources.ts";
@@ -15,7 +17,7 @@ export { CONF_PATH, generateCib } from "./generate-cib.ts";
 export { generateConf } from "./generate-conf.ts";
 export { droppedOptions, keptLayout, newLayout } from "./file-system-layout.ts";
 export type { FileSystemLayout } from "./file-system-layout.ts";
-export type { ConfFile } from "./pvfs2-config.ts";
+export type { ConfFile, Pvfs2Config } from "./pvfs2-config.ts";
 export type { ServerProgram } from "./check-database.ts";
 export {
   REPLACED,

@@ -48,6 +48,8 @@ export interface Pvfs2FileSystem {
   readonly line: number;
   /** The name, the id, the root handle and the handle ranges, one option per entry. */
   readonly identity: readonly string[];
+  /** The aliases in `<MetaHandleRanges>`. */
+  readonly metadataServers: readonly string[];
   /** The options in `<StorageHints>`. */
   readonly hints: readonly Setting[];
 }
@@ -250,7 +252,12 @@ function readFileSystems(main: ReadFile): readonly Pvfs2FileSystem[] {
       .filter((one) => one.section === section || one.section.parent === section)
       .filter((one) => /^(?:name|id|roothandle|range)$/i.test(one.name))
       .map((one) => [one.section.name, one.name.toLowerCase(), ...one.values].join(" "));
-    return { name, file: main.name, line: section.line, identity, hints: settingsOf(main, isHint) };
+    const metadataServers = settingsOf(
+      main,
+      (one) => one.section.name === "metahandleranges" && one.section.parent === section,
+    ).map(({ value }) => value);
+    const hints = settingsOf(main, isHint);
+    return { name, file: main.name, line: section.line, identity, metadataServers, hints };
   });
 }
 

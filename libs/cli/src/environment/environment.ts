@@ -23,6 +23,8 @@ export interface CliEnvironment {
   readonly agentDirectories?: readonly string[];
   /** The directory in which to look for enabled systemd units. Default: /etc. */
   readonly etcDirectory?: string;
+  /** Overrides the system's resolver for the names of PVFS2 servers. Null stands for no answer. */
+  readonly resolveHosts?: (name: string) => readonly string[] | null;
   /** The caller's identity for logs and events, such as `root@node1`. */
   readonly user: string;
   /** True if standard output is a terminal. */

@@ -1,4 +1,4 @@
-/** Checks host names and the resolution of node names. */
+/** Checks host names and the resolution of the names of nodes and of PVFS2 servers. */
 import { isSameNode } from "@quorate/core";
 import { type Fault, error, warning } from "./fault.ts";
 import { listed } from "./lists.ts";
@@ -15,6 +15,17 @@ export function* checkNames(site: Site): Iterable<Fault> {
     const text = `its host name is ${hostname}, which logs and some agents use instead of the node name`;
     if (!isOwn) yield warning(node, text, `hostnamectl set-hostname ${node}`);
     yield* names.flatMap((name) => lookupFault(site, node, name) ?? []);
+  }
+}
+
+export function* checkServerNames({ workers }: Site): Iterable<Fault> {
+  for (const { node, pvfs2Names } of workers) {
+    for (const { cause, remedy, failing, isolated } of pvfs2Names) {
+      yield { ...error(node, cause, remedy), prevents: failing };
+      if (isolated.length === 0) continue;
+      const text = `${cause}, so other servers cannot create files`;
+      yield { ...error(node, text, remedy), prevents: isolated, isFatal: true };
+    }
   }
 }
 

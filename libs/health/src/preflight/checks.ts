@@ -29,7 +29,11 @@ interface Check {
 /** In report order. */
 export const CHECKS: Readonly<Record<string, Check>> = {
   answers: { setup: [machines.checkResponses], passed: ({ reported }) => nodesText(reported) },
-  names: { setup: [names.checkNames], passed: () => names.PASSED },
+  names: {
+    failover: [names.checkServerNames],
+    setup: [names.checkNames],
+    passed: () => names.PASSED,
+  },
   clocks: { setup: [clocks.checkClocks], passed: clocks.clocksText },
   links: { setup: [links.checkLinks], passed: links.linksText },
   firewall: { setup: [system.checkFirewall], passed: system.firewallText },

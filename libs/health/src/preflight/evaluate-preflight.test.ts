@@ -540,6 +540,15 @@ test.each([
   expect(failoverFindings(input, 1).lacks).toMatchObject([{ node: "c", isFatal }]);
 });
 
+test("a PVFS2 server that would start without its peer's name ends the recovery", () => {
+  const pvfs2Names = [{ cause: "no name", remedy: "add it", failing: ["own"], isolated: ["peer"] }];
+  const nodes = [{ node: "a", facts: { ...factsOf("a"), pvfs2Names }, silence: "", clock: null }];
+  expect(failoverFindings({ needs: needsOf(), nodes }, 1).lacks).toMatchObject([
+    { node: "a", resources: ["own"], remedy: "add it", isFatal: false },
+    { node: "a", resources: ["peer"], remedy: "add it", isFatal: true },
+  ]);
+});
+
 test("the disk of the active node is the right one, even if it is in the minority", () => {
   const other = { devices: [{ ...data, content: { type: "ext4", id: "1111", label: "" } }] };
   const rows = evaluate({ a: other, b: other }, { activeOn: new Map([["web_fs", ["c"]]]) });

@@ -122,6 +122,17 @@ const NODE_FACTS = {
   ],
   /** The findings of `quorate pvfs2 check`. Only node checks report this. */
   pvfs2Faults: ["string"],
+  /** The PVFS2 server names that do not resolve to their virtual addresses. Reported likewise. */
+  pvfs2Names: [
+    {
+      cause: "string",
+      remedy: "string",
+      /** The resources whose start would fail. */
+      failing: ["string"],
+      /** The resources that would start, but could not create files. */
+      isolated: ["string"],
+    },
+  ],
   /** A digest of the servers, paths and handles in each PVFS2 configuration. Reported likewise. */
   pvfs2Layouts: [{ path: "string", digest: "string" }],
   /** The virtual machines that may run here. Only node checks report this. */

@@ -47,6 +47,7 @@ function bench(cib: Cib) {
         lustreTargets: [],
         guests: [],
         pvfs2Faults: [],
+        pvfs2Names: [],
         pvfs2Layouts: [],
         devices: [],
         volumeGroups: [],

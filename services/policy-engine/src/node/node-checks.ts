@@ -230,6 +230,7 @@ function faultsOf(facts: NodeFacts): readonly unknown[] {
     ...facts.nfsServers,
     ...facts.lustreTargets,
     ...facts.pvfs2Faults,
+    ...facts.pvfs2Names,
     ...facts.guests.flatMap(({ unreachable }) => unreachable.map(({ target }) => target)),
     ...facts.guests.flatMap(({ lacks }) => lacks),
     // An agent's message may differ every time, so only the resource counts

@@ -36,8 +36,8 @@ async function run(
     agentDirectories: [join(import.meta.dirname, "../../../../../deploy/ocf")],
     cwd: directory,
     env: { PATH: directory },
+    resolveHosts: (name) => hosts.match(new RegExp(`^\\S+(?= ${name}$)`, "gm")) ?? [],
     readFile: async (path: string) => {
-      if (path === "/etc/hosts") return hosts;
       return ordinary.readFile(path === CONF_PATH ? join(directory, INSTALLED) : path);
     },
     write: (text: string) => void (said.out += text),
@@ -97,6 +97,14 @@ test("the example passes all checks, starts on its home nodes and fails over to 
     const wanted = ["node1", "node2", "node3", "node4"].with(lost, "node5");
     expect(placesOf(moved.out), `node${lost + 1} is lost`).toStrictEqual(wanted);
   }
+});
+
+test("`check` fails on a machine that lacks a server's name", async () => {
+  await generateExample();
+  hosts = hosts.replace("virtualnode2", "other");
+  const checked = await run("pvfs2", "check", "new/ha/pvfs2-fs.conf", "--cib", "new/ha/cib.xml");
+  expect(checked.exit).toBe(65);
+  expect(checked.out).toMatch(/virtualnode2 does not resolve: add "[\d.]+ virtualnode2" to/);
 });
 
 /** Returns the node of each server daemon at the end of the simulation. */
@@ -323,6 +331,7 @@ TroveSyncData no
 
 test("check prints findings with line numbers, skipped checks and a summary", async () => {
   write("fs.conf", CONF);
+  hosts = "192.168.0.1 virtualnode1";
   const { exit, out } = await run("pvfs2", "check", "fs.conf");
   expect(exit).toBe(65);
   expect(out).toMatchInlineSnapshot(`

@@ -8,21 +8,14 @@ import {
   readCibFile,
   readInputFile,
 } from "@quorate/cli";
-import {
-  PVFS2_CONF_TEXT,
-  HOSTS_FILE,
-  type Pvfs2Check,
-  checkPvfs2,
-  parseHosts,
-  readPvfs2Config,
-} from "@quorate/pvfs2";
-import { HASH_COMMENTS } from "@quorate/setup";
+import { PVFS2_CONF_TEXT, type Pvfs2Check, checkPvfs2, readPvfs2Config } from "@quorate/pvfs2";
 import type { Command } from "commander";
 import { longestFailover } from "../failover-time/longest-failover.ts";
 import { countFindings, renderPvfs2Check } from "../../output/render-pvfs2-check.ts";
 import { addAcknowledgeCommand } from "./acknowledge.ts";
 import { addPvfs2GenerateCommand } from "./pvfs2-generate.ts";
 import { addReplaceStorageCommand } from "./replace-storage.ts";
+import { resolveServerNames } from "./server-names.ts";
 import { readServerPrograms } from "./server-programs.ts";
 
 interface CheckOptions {
@@ -66,12 +59,11 @@ async function check(
     })),
   );
   const cib = cibName === undefined ? null : (await readCibFile(cli, cibName)).cib;
-  const found = checkPvfs2(readPvfs2Config(files), {
+  const config = readPvfs2Config(files);
+  const found = checkPvfs2(config, {
     cib,
     budget: cib === null ? null : await longestFailover(cli, cib),
-    addressesOf: parseHosts(
-      await cli.environment.readFile(HOSTS_FILE, HASH_COMMENTS).catch(() => ""),
-    ),
+    addressesOf: await resolveServerNames(cli.environment, config),
     programs: await readServerPrograms(cib, cli.environment),
   });
   const cibFile = nameOf(cibName ?? "");
