@@ -86,7 +86,7 @@ async function start(): Promise<void> {
   for (const group of GROUPS) cleanups.push(makeDisk(layout, group));
   const disks = await makeOwnDisks(layout);
   cleanups.push(() => disks.release());
-  install(disks.files, layout, ocfRoot!);
+  install(disks.files, layout);
   cluster = await makeTestbed({
     layout,
     kind: KIND,
@@ -156,15 +156,13 @@ function makeDisk({ sharedDir }: Layout, group: number): () => void {
  * Installs what the CIB's resources need: PVFS2 and its configuration, the fencing plug-in, and
  * mount points.
  */
-function install(files: string, { virtualAddresses }: Layout, ocfRoot: string): void {
+function install(files: string, { virtualAddresses }: Layout): void {
   const standins = join(installation.root, "deploy", "ocf", "standin");
   const put = (path: string, text: string): void => {
     mkdirSync(dirname(join(files, path)), { recursive: true });
     writeFileSync(join(files, path), text, { mode: 0o755 });
   };
-  const findif = "usr/libexec/heartbeat/findif"; // a helper of the resource agents
-  const all = { ...programs!.installed, [findif]: join(ocfRoot, "..", "..", "..", findif) };
-  for (const [path, program] of Object.entries(all)) {
+  for (const [path, program] of Object.entries(programs!.installed)) {
     if (program !== `/${path}`) put(path, `#!/bin/sh\nexec ${program} "$@"\n`);
   }
   put("usr/sbin/pvfs2-server", readFileSync(join(standins, "pvfs2-standin-server"), "utf8"));

@@ -27,10 +27,6 @@ export async function findFirstClusterPrograms(): Promise<FirstClusterPrograms |
   const installed = {
     "usr/bin/ipmitool": await find("ipmitool", "ipmitool"),
     "usr/lib/stonith/plugins/external/ipmi": await find("external/ipmi", "cluster-glue"),
-    // The IPaddr agent needs these programs
-    "usr/bin/gawk": await find("gawk", "gawk"),
-    "usr/sbin/ifconfig": await find("ifconfig", "net-tools"),
-    "usr/bin/ping": await find("ping", "iputils-ping"),
   };
   const found = Object.entries(installed).flatMap(([path, program]) =>
     program === null ? [] : [[path, program] as const],

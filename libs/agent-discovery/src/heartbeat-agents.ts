@@ -1,7 +1,7 @@
 /**
  * Chooses the agents for the names of 2007 in XML that is about to be loaded: an OCF agent without
- * a provider, and `ocf:external:Filesystem`. The schema upgrade cannot do that, because replicas
- * apply it too, and know no installed agents.
+ * a provider, `ocf:external:Filesystem`, and `ocf:heartbeat:IPaddr`. The schema upgrade cannot do
+ * that, because replicas apply it too, and know no installed agents.
  */
 import {
   type XmlElement,
@@ -34,8 +34,15 @@ export interface ChosenAgents {
 
 interface Choice {
   readonly provider: string;
+  readonly type: string;
   readonly note: string;
 }
+
+/**
+ * The CIBs of 2007 name no interface. Today's IPaddr then assumes eth0, and it needs ifconfig.
+ * IPaddr2 finds the interface in the routing table.
+ */
+const SUCCESSORS: ReadonlyMap<string, string> = new Map([["IPaddr", "IPaddr2"]]);
 
 export async function chooseHeartbeatAgents(
   environment: AgentEnvironment,
@@ -53,21 +60,25 @@ export async function chooseHeartbeatAgents(
       const isSame = inner.every((one, at) => one === element.children[at]);
       return isSame ? element : withChildren(element, inner);
     }
-    const { id = "", provider, type } = element.attributes;
+    const { id = "", provider, type = "" } = element.attributes;
     if (provider === undefined || !places.has(placeOf(element))) return element;
-    const old = storedById.get(id);
     const choice =
-      old?.attributes["class"] === "ocf" && old.attributes["type"] === type
-        ? { provider: attribute(old, "provider") ?? provider, note: `keeps ${agentName(old)}` }
-        : await choiceFor(environment, element, { parameters: pairsOf(element), isCloned });
+      storedChoice(storedById.get(id), { provider, type }) ??
+      (await choiceFor(environment, element, { parameters: pairsOf(element), isCloned }));
     if (choice === null) return element;
     const message = `${id} ${choice.note}`;
     notes.push({ severity: "warning", path: "", place: element.place, message });
-    return choice.provider === provider
-      ? element
-      : withAttribute(element, "provider", choice.provider);
+    if (choice.provider === provider && choice.type === type) return element;
+    return withAttribute(withAttribute(element, "provider", choice.provider), "type", choice.type);
   }
   return { xml: places.size === 0 ? upgraded : await visit(upgraded, false), notes };
+}
+
+function storedChoice(old: XmlElement | undefined, given: Omit<Choice, "note">): Choice | null {
+  if (old?.attributes["class"] !== "ocf") return null;
+  const { provider = given.provider, type = "" } = old.attributes;
+  if (type !== given.type && type !== SUCCESSORS.get(given.type)) return null;
+  return { provider, type, note: `keeps ${agentName(old)}` };
 }
 
 async function choiceFor(
@@ -77,12 +88,14 @@ async function choiceFor(
 ): Promise<Choice | null> {
   const { provider = "", type = "" } = primitive.attributes;
   const name = agentName(primitive);
-  const own = await ownAgentFor(environment, type, use);
+  const ownType = SUCCESSORS.get(type) ?? type;
+  const own = await ownAgentFor(environment, ownType, use);
   if (own === null) return null;
   if (provider === "external" && (await findAgent(environment, name)).kind === "found")
-    return { provider, note: `uses ${name}, because that script is installed` };
-  if (own.objection === null) return { provider: "quorate", note: `uses ${own.name}` };
-  return { provider, note: `uses ${name}, because ${own.name} ${own.objection}` };
+    return { provider, type, note: `uses ${name}, because that script is installed` };
+  if (own.objection === null)
+    return { provider: "quorate", type: ownType, note: `uses ${own.name}` };
+  return { provider, type, note: `uses ${name}, because ${own.name} ${own.objection}` };
 }
 
 function pairsOf(primitive: XmlElement): AgentUse["parameters"] {

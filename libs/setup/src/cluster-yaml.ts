@@ -3,6 +3,7 @@
  * addresses or keys, because the cluster manages both.
  */
 import type { NodeName } from "@quorate/core";
+import { AGENT_DIRECTORIES } from "./defaults.ts";
 import { yamlScalar } from "./yaml-scalar.ts";
 
 /**
@@ -22,6 +23,6 @@ cluster: ${yamlScalar(cluster)}
 node: ${yamlScalar(node)}
 secure: true
 paths:
-  ocfAgents: [ /usr/lib/ocf/resource.d, /usr/share/quorate/ocf ]
+  ocfAgents: [ ${AGENT_DIRECTORIES.join(", ")} ]
 `;
 }

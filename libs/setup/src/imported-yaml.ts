@@ -5,7 +5,7 @@
 import { withPort } from "./ip-address.ts";
 import { clusterYaml } from "./cluster-yaml.ts";
 import type { NodeSetup, SetupLink, SetupNode } from "./node-setup.ts";
-import { CONFIG_DIRECTORY, NATS_PORT, NATS_USER } from "./defaults.ts";
+import { AGENT_DIRECTORIES, CONFIG_DIRECTORY, NATS_PORT, NATS_USER } from "./defaults.ts";
 import { yamlScalar } from "./yaml-scalar.ts";
 
 /** Returns the same file as `quorate init` writes, plus the nodes' initial addresses. */
@@ -51,7 +51,7 @@ export function plainYaml(setup: NodeSetup): string {
     "",
     "paths:",
     `  keyFile: ${CONFIG_DIRECTORY}/keys/cluster.key`,
-    "  ocfAgents: [ /usr/lib/ocf/resource.d, /usr/share/quorate/ocf ]",
+    `  ocfAgents: [ ${AGENT_DIRECTORIES.join(", ")} ]`,
     "",
     "nats:",
     "  servers: # this node's own first",

@@ -16,7 +16,7 @@ export type { AddressSources, NodeAddresses } from "./node-addresses.ts";
 export { planNode } from "./node-setup.ts";
 export type { NodeSetup } from "./node-setup.ts";
 export type { ImportNote, OldCluster } from "./imported-cluster-model.ts";
-export { CONFIG_DIRECTORY } from "./defaults.ts";
+export { AGENT_DIRECTORIES, CONFIG_DIRECTORY } from "./defaults.ts";
 export { NATS_ROLES, secureNatsConfig } from "./secure-nats-server.ts";
 export type { NatsLogin } from "./secure-nats-server.ts";
 export { plainFiles, secureFiles } from "./setup-files.ts";

@@ -14,7 +14,7 @@ let folder: string;
 beforeAll(async () => {
   cluster = await startSimulatedCluster();
   folder = mkdtempSync(join(tmpdir(), "quorate-choice-"));
-  for (const type of ["Filesystem", "IPaddr2", "VirtualDomain", "mariadb"])
+  for (const type of ["Filesystem", "IPaddr", "IPaddr2", "VirtualDomain", "mariadb"])
     install("heartbeat", type);
 });
 afterAll(async () => {
@@ -120,4 +120,21 @@ test.each(
   if (provider !== null) cluster.load(`primitive data ocf:${provider}:Filesystem ${DISK}`);
   await load(command, DOCUMENT);
   expect(storedAgents()).toEqual([`ocf:${provider ?? "quorate"}:Filesystem`]);
+});
+
+const IP = '<nvpair id="vip-1" name="ip" value="192.0.2.9"/>';
+const SCRIPT = '<nvpair id="vip-2" name="local_start_script" value="/bin/true"/>';
+
+test.each([
+  { set: `<attributes>${IP}</attributes>`, stored: null, want: "quorate:IPaddr2" },
+  { set: `<attributes>${IP}</attributes>`, stored: "quorate:IPaddr2", want: "quorate:IPaddr2" },
+  { set: `<attributes>${IP}</attributes>`, stored: "heartbeat:IPaddr", want: "heartbeat:IPaddr" },
+  { set: `<attributes>${IP}${SCRIPT}</attributes>`, stored: null, want: "heartbeat:IPaddr" },
+  { set: IP, stored: null, want: "heartbeat:IPaddr" },
+])("IPaddr over the stored $stored becomes $want (%#)", async ({ set, stored, want }) => {
+  if (stored !== null) cluster.load(`primitive vip ocf:${stored} ip=192.0.2.9`);
+  const address = `<primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr">
+    <instance_attributes id="vip-set">${set}</instance_attributes></primitive>`;
+  await load("cib replace FILE", DOCUMENT.replace(oldPrimitive(EXTERNAL), address));
+  expect(storedAgents()).toEqual([`ocf:${want}`]);
 });

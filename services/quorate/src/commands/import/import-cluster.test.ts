@@ -73,6 +73,7 @@ beforeAll(async () => {
 beforeEach(() => {
   plainAddress = "";
   oldData = null;
+  agentDirectories = [];
   directory = mkdtempSync(join(tmpdir(), "quorate-import-"));
   for (const [name, content] of Object.entries(FILES))
     writeFileSync(join(directory, name), content);
@@ -83,6 +84,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 let plainAddress = "";
 /** A simulated data directory left over from an earlier cluster. */
 let oldData: string | null = null;
+let agentDirectories: readonly string[] = [];
 /** A fake machine that resolves node1 to node3 as 10.77.0.1 to 10.77.0.3. */
 const machine = (hostname: string): Machine => ({
   hostname,
@@ -104,6 +106,7 @@ interface Ended {
 async function run(args: readonly string[], hostname = "node1.example.org"): Promise<Ended> {
   const said = { out: "", errors: "" };
   const environment = fakeCliEnvironment({
+    agentDirectories,
     cwd: directory,
     write: (text: string) => void (said.out += text),
     writeError: (text: string) => void (said.errors += text),
@@ -689,4 +692,21 @@ test("two Heartbeat nodes get the command that turns two-node mode on", async ()
   const { out } = await run([...HEARTBEAT, "--output-dir", "new"]);
   expect(out).toContain("Once the CIB is loaded: quorate property set two-node=true");
   expect(out).not.toContain("NO FAILOVER");
+});
+
+test("IPaddr of 2007 becomes IPaddr2, unless an earlier import has kept it", async () => {
+  const set = `<instance_attributes id="set"><attributes>
+    <nvpair id="pair" name="ip" value="192.0.2.9"/></attributes></instance_attributes>`;
+  const cib = read("old-cib.xml").replace('"IPaddr"/>', `"IPaddr">${set}</primitive>`);
+  writeFileSync(join(directory, "old-cib.xml"), cib.replace(/<nodes>.*<\/nodes>/, "<nodes/>"));
+  const imported = async (dir: string): Promise<string> => {
+    const { failure } = await run([...HEARTBEAT, "--cib", "old-cib.xml", "--output-dir", dir]);
+    expect(failure).toBeNull();
+    return read(dir, "cib.xml");
+  };
+  expect(await imported("earlier")).toContain('type="IPaddr"');
+  agentDirectories = [join(import.meta.dirname, "../../../../../deploy/ocf")];
+  expect(await imported("earlier")).toContain('type="IPaddr"');
+  expect(await imported("new")).toContain('type="IPaddr2"');
+  expect(await imported("new")).toContain('provider="quorate"');
 });

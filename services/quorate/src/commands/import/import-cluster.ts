@@ -63,7 +63,9 @@ export async function importCluster(
     ([witness, [address = ""]]) => ({ name: spell(witness), address }),
   );
   const { old, key } = await readOld(cli, files);
-  const cib = options.cib === undefined ? null : await readOldCib(cli, options.cib);
+  const { env, cwd } = cli.environment;
+  const folder = resolve(env["INIT_CWD"] ?? cwd, options.outputDir);
+  const cib = options.cib === undefined ? null : await readOldCib(cli, options.cib, folder);
   const sources = { listed: old.nodes, cib: cib === null ? [] : cibNodes(cib) };
   const nodes = accept(
     cli,
@@ -89,8 +91,6 @@ export async function importCluster(
   const sbd = sbdFile === null ? null : accept(cli, sbdFile.file, sbdFile.read);
   const setup = sbd === null ? planned.setup : { ...planned.setup, sbd };
   const notes = [...planned.notes, ...(sbd?.notes ?? [])];
-  const { env, cwd } = cli.environment;
-  const folder = resolve(env["INIT_CWD"] ?? cwd, options.outputDir);
   const secret = derivedSecrets(key, setup.cluster);
   const { files: ofNode, unencryptedPeer } = await chooseNodeFiles(setup, {
     secret,

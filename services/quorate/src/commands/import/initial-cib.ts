@@ -2,10 +2,13 @@
 import { join } from "node:path";
 import {
   type Cib,
+  type XmlElement,
   addPropertyOperation,
   applyOperation,
   attribute,
   makeElement,
+  parseXml,
+  resourcesOf,
   serializeXml,
   withSection,
   configuredNodes,
@@ -14,22 +17,42 @@ import { type Cli, CommandFailure, EXIT, readInputFile } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
 import { INITIAL_CIB_BYTES_MAX } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
-import type { CibNode, SetupFile } from "@quorate/setup";
+import { AGENT_DIRECTORIES, type CibNode, type SetupFile } from "@quorate/setup";
 import { checkText } from "@quorate/agent-discovery";
+import { withChosenAgents } from "../../targets/check/choose-agents.ts";
+
+const CIB_FILE = "cib.xml";
 
 /**
- * Reads and validates the old cluster's CIB. Prints any problems to standard error.
+ * Reads and validates the old cluster's CIB. Prints any problems to standard error. The names of
+ * 2007 get their agents here, because the file that is written to `directory` has today's syntax.
  * @throws QuorateError QUORATE_CIB_INVALID
  */
-export async function readOldCib(cli: Cli, file: string): Promise<Cib> {
+export async function readOldCib(cli: Cli, file: string, directory: string): Promise<Cib> {
   const text = await readInputFile(file, cli.environment);
   // The import sets the time zone itself, so it needs no warning
   const { cib, issues } = checkText(text, true, { machineZone: () => null });
   const name = file === "-" ? "standard input" : file;
   for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
-  if (cib !== null && issues.every(({ severity }) => severity === "warning")) return cib;
+  if (cib !== null && issues.every(({ severity }) => severity === "warning")) {
+    const stored = (): Promise<readonly XmlElement[]> => importedResources(directory);
+    // The node has no configuration yet, which would name its agents
+    const environment = { agentDirectories: AGENT_DIRECTORIES, ...cli.environment };
+    const root = await withChosenAgents(
+      { ...cli, environment },
+      { name, text, stored },
+      () => cib.root,
+    );
+    return root === null ? cib : { ...cib, root };
+  }
   const message = `${name} is not a valid CIB for a live cluster (${countText(issues)})`;
   throw new QuorateError("QUORATE_CIB_INVALID", message);
+}
+
+/** Returns the resources of an earlier import, which a repetition must not change. */
+async function importedResources(directory: string): Promise<readonly XmlElement[]> {
+  const parsed = parseXml((await writtenText(directory, CIB_FILE)) ?? "");
+  return parsed.ok ? resourcesOf(parsed.value) : [];
 }
 
 export function cibNodes({ root }: Cib): readonly CibNode[] {
@@ -46,7 +69,7 @@ export function cibNodes({ root }: Cib): readonly CibNode[] {
 export function cibFile({ root }: Cib): SetupFile {
   const text = `${serializeXml(withSection(root, makeElement("status")), { indent: true }).trimEnd()}\n`;
   const bytes = Buffer.byteLength(text);
-  if (bytes <= INITIAL_CIB_BYTES_MAX) return { path: "cib.xml", text, secret: true };
+  if (bytes <= INITIAL_CIB_BYTES_MAX) return { path: CIB_FILE, text, secret: true };
   const advice = "omit --cib, and load it into the running cluster with `quorate restore --force`";
   const message =
     `the CIB has ${bytes} bytes, but an initial CIB is limited to ` +
@@ -74,6 +97,10 @@ export async function isAlreadyWritten(
   directory: string,
   { path, text }: SetupFile,
 ): Promise<boolean> {
+  return (await writtenText(directory, path)) === text;
+}
+
+async function writtenText(directory: string, path: string): Promise<string | null> {
   const { readText } = await import("@quorate/runtime");
-  return (await readText(join(directory, path)).catch(() => null)) === text;
+  return readText(join(directory, path)).catch(() => null);
 }
