@@ -228,6 +228,7 @@ const SYSTEM = [
     "secure-bus",
     "services",
   ]),
+  clusters("weak-key", "a computable cluster key is replaced by hand", 240, ["weak-key"]),
   clusters("local-liveness", "hung and killed services, and a full /run", 120, ["local-liveness"]),
   clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", 400, [
     "disk-records",

@@ -2,6 +2,7 @@
  * Three nodes import a Heartbeat 2 cluster with the commands of docs/from-pacemaker.md. The result must
  * behave like a cluster from `quorate init`: it grows and changes with commands only.
  */
+import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -25,7 +26,7 @@ auto_failback off
 crm yes
 ${FIRST.map((name) => `node ${name}`).join("\n")}
 `;
-const AUTHKEYS = "auth 1\n1 sha1 dcdebc13c41977eac8cca0023266a8b16d234262\n";
+const AUTHKEYS = `auth 1\n1 sha1 ${randomBytes(20).toString("hex")}\n`;
 const OLD_CIB = "/var/lib/heartbeat/crm/cib.xml";
 const OLD_FILES = `set -e
 mkdir -p /etc/ha.d /var/lib/heartbeat/crm

@@ -21,6 +21,8 @@ export interface TestbedOptions {
   readonly kind: "loopback" | "namespaces";
   readonly programs: ProgramSettings;
   readonly settings: Omit<NodeSettings, "layout" | "clusterKey" | "initialCib">;
+  /** Default: a random key. */
+  readonly clusterKey?: string | undefined;
   /** Returns the initial CIB, given the address of the power switch. */
   readonly initialCib: (pdu: { readonly address: string; readonly port: number }) => string | null;
   /** The port of the power switch. Default: 1161. */
@@ -103,7 +105,7 @@ export async function makeTestbed(options: TestbedOptions): Promise<Cluster> {
   const settings: NodeSettings = {
     ...options.settings,
     layout,
-    clusterKey: randomBytes(32).toString("hex"),
+    clusterKey: options.clusterKey ?? randomBytes(32).toString("hex"),
     initialCib: cib === null ? null : cibFile,
   };
   for (const place of layout.nodes) await writeNodeFiles(place, settings);

@@ -52,6 +52,8 @@ export interface TestClusterOptions {
   readonly deadTimeMs?: number;
   /** If true, all traffic is encrypted, as after `quorate init`. Default: true. */
   readonly secure?: boolean;
+  /** Default: a random key. */
+  readonly clusterKey?: string;
   /** The port on which each node serves metrics. Default: none. */
   readonly metricsPort?: number;
   /** The timeout for all groups to run. Default: twice STEP_TIMEOUT_MS. */
@@ -172,6 +174,7 @@ async function bringUp(
   const cluster = await makeTestbed({
     layout,
     kind: KIND,
+    clusterKey: options.clusterKey,
     programs: {
       nodeBinary: process.execPath,
       natsServer,

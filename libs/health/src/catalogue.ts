@@ -1153,6 +1153,28 @@ export const OF_NODE = {
     summary: "{node} uses another cluster key",
     remedy: "Copy cluster.key to it from a healthy node",
   },
+  "weak-key": {
+    severity: "critical",
+    summary: "{node}: anyone can compute its cluster key, and become root on every node",
+    remedy:
+      "On one node, run `{command}`. Then copy that file to each other node with scp. Resources keep running",
+    command: "openssl rand -hex -out {file} 32",
+    legacy: "none",
+  },
+  "weak-key/previous": {
+    severity: "critical",
+    summary: "{node} has a new cluster key, but still accepts one that anyone can compute",
+    remedy: "Copy {file} from it to each other node with scp, and wait a minute",
+    legacy: "none",
+  },
+  "weak-key/password": {
+    severity: "critical",
+    summary: "{node}: anyone can compute its password for nats-server, and control the cluster",
+    remedy:
+      "Run `{command}` on each node in turn, or change all passwords in nats-server.conf and {file}",
+    command: "quorate init --adopt",
+    legacy: "none",
+  },
   "key-former": {
     summary: "{node} does not have the new cluster key, so the previous one stays valid",
     remedy: "Run `{command}` to finish the rotation",

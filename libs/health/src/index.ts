@@ -33,6 +33,8 @@ export {
   type JetStreamFault,
   busFindings,
   keyFindings,
+  type WeakKey,
+  weakKeyFinding,
 } from "./rules/bus.ts";
 export { configurationFindings } from "./rules/configuration.ts";
 export {

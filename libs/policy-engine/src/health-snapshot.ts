@@ -89,7 +89,7 @@ export function* nodeFindings({ engine, node, machine, stalls }: NodeSnapshot): 
   yield* agentNoteFindings(node, machine.agentNotes ?? []);
   yield* machineFindings(node, machine);
   yield* busFindings(node, machine);
-  yield* keyFindings(engine.report);
+  yield* keyFindings(node, engine.report, machine);
   if (engine.outdatedWhy !== "") yield finding("outdated-release", { cause: engine.outdatedWhy });
   if (engine.raftStatus.role === "leader") yield* lostFencingFindings(engine.replica);
   // An announced pause is intended, and a stalled disk has a condition of its own

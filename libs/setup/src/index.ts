@@ -3,7 +3,7 @@ export { readAuthkeys } from "./authkeys.ts";
 export { readCorosyncConf } from "./corosync-conf.ts";
 export type { CorosyncCluster } from "./corosync-conf.ts";
 export { readHaCf } from "./ha-cf.ts";
-export { weaknessOfKey } from "./key-strength.ts";
+export { PUBLISHED_SECRETS, weaknessOfKey } from "./key-strength.ts";
 export { knownNodes } from "./imported-node-names.ts";
 export type { CibNode, KnownNode } from "./imported-node-names.ts";
 export { clusterYaml } from "./cluster-yaml.ts";

@@ -27,10 +27,17 @@ export interface JetStreamFacts {
   readonly replicaDifference?: { readonly peer: string; readonly cause: string } | null;
 }
 
+/** A valid secret that anyone can compute, and the file to replace. */
+export interface WeakKey {
+  readonly which: "current" | "previous" | "password";
+  readonly file: string;
+}
+
 export interface BusFacts extends JetStreamFacts {
   readonly bus?: BusState;
   /** Problems with the configuration of the local nats-server. */
   readonly busProblems?: readonly string[];
+  readonly weakKey?: WeakKey | null;
 }
 
 /** Nodes switch to a new cluster key one after another, which may take this long. */
@@ -50,15 +57,25 @@ export function* busFindings(node: NodeName, facts: BusFacts): Iterable<Finding>
   if (replicaDifference) yield finding("jetstream-replica", { node, ...replicaDifference });
 }
 
+export function weakKeyFinding(node: NodeName, { which, file }: WeakKey): Finding {
+  return finding(which === "current" ? "weak-key" : `weak-key/${which}`, { node, file });
+}
+
 /** If most peers have another key, this node has the wrong one. */
-export function* keyFindings(report: MembershipReport | null): Iterable<Finding> {
+export function* keyFindings(
+  node: NodeName,
+  report: MembershipReport | null,
+  { weakKey }: BusFacts,
+): Iterable<Finding> {
+  if (weakKey) yield weakKeyFinding(node, weakKey);
   if (report?.key === undefined) return;
   const { foreign, lacking, formerMs } = report.key;
   if (foreign.length > report.peers.length / 2) {
-    yield finding("key/own", { node: report.node, peers: foreign.join(", ") });
+    yield finding("key/own", { node, peers: foreign.join(", ") });
     return;
   }
-  for (const node of foreign) yield finding("key/peer", { node });
-  for (const node of (formerMs ?? 0) >= NEW_KEY_MS ? lacking : [])
-    yield finding("key-former", { node });
+  for (const peer of foreign) yield finding("key/peer", { node: peer });
+  // The remedy of `key-former` is a rotation, which a weak key does not allow
+  if (weakKey?.which === "previous" || (formerMs ?? 0) < NEW_KEY_MS) return;
+  for (const peer of lacking) yield finding("key-former", { node: peer });
 }

@@ -6,8 +6,16 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { busSubjects } from "@quorate/core";
-import { type LiveRing, keepCommonKey, keyId, openKeyRing, silentLogger } from "@quorate/runtime";
-import type { KeyProgress } from "@quorate/wire";
+import {
+  type LiveRing,
+  encryptSecret,
+  importedSecrets,
+  keepCommonKey,
+  keyId,
+  openKeyRing,
+  silentLogger,
+} from "@quorate/runtime";
+import { type KeyProgress, encodeKeyBoxes, encodeKeyOrder } from "@quorate/wire";
 import { afterAll, expect, test } from "vitest";
 import type { BusKeyStatus } from "./bus-config-sync.ts";
 import { type KeyExchange, createKeyExchange } from "./key-exchange.ts";
@@ -45,13 +53,13 @@ class Nodes {
     return readFileSync(this.pathsOf(node).keyFile, "utf8").trim();
   }
 
-  async start(keys: Readonly<Record<string, string>> = {}): Promise<void> {
+  async start(keys: Readonly<Record<string, string>> = {}, old = OLD): Promise<void> {
     const subjects = busSubjects("t");
     for (const node of NAMES) {
       const paths = this.pathsOf(node);
       mkdirSync(paths.data, { recursive: true });
-      writeFileSync(paths.keyFile, `${keys[node] ?? OLD}\n`);
-      if (keys[node] === undefined) await keepCommonKey(paths, OLD);
+      writeFileSync(paths.keyFile, `${keys[node] ?? old}\n`);
+      if (keys[node] === undefined) await keepCommonKey(paths, old);
       const ring = await openKeyRing({ paths: paths as never, log: silentLogger });
       closers.push(() => ring.close());
       this.#rings.set(node, ring);
@@ -87,6 +95,13 @@ class Nodes {
 
   rotate(node: string, begin: boolean): Promise<KeyProgress> {
     return this.#exchanges.get(node)!.rotate(begin);
+  }
+
+  /** Asks a node for its key, as `keys rotate` of 0.8.0 does with any valid key. */
+  ask(node: string, key: string): Promise<Uint8Array> {
+    const order = encodeKeyOrder({ name: "cluster.key", take: undefined });
+    const box = encryptSecret(key, `keys of t, to ${node}`, order);
+    return this.#exchanges.get(node)!.answer(encodeKeyBoxes([box]));
   }
 
   /**
@@ -170,4 +185,21 @@ test("a rotation is not done until every nats-server refuses the previous key", 
   expect(nodes.keyOf("a"), "the unfinished rotation continues").toBe(key);
   nodes.buses.clear();
   expect(await nodes.rotate("a", false)).toMatchObject({ done: true });
+});
+
+test("no key travels under a key that anyone can compute", async () => {
+  const [weak, key] = [importedSecrets("", "t")("cluster key"), "copied by an administrator"];
+  const nodes = new Nodes("weak");
+  await nodes.start({}, weak);
+  await expect(nodes.rotate("a", true)).rejects.toThrow(/anyone can compute.*openssl rand/);
+  writeFileSync(nodes.pathsOf("b").keyFile, key);
+  await expect(nodes.rotate("b", true)).rejects.toThrow(/still accepts.*to each other node/);
+  expect(nodes.heard).toEqual([]);
+  expect(NAMES.map((name) => nodes.keyOf(name))).toEqual([weak, key, weak]);
+  expect(await nodes.ask("b", weak)).toHaveLength(0);
+  expect(await nodes.ask("b", key)).not.toHaveLength(0);
+
+  for (const name of NAMES) writeFileSync(nodes.pathsOf(name).keyFile, key);
+  await nodes.settle();
+  expect(standings(await nodes.rotate("a", true))).toBe("a ready, b ready, c ready");
 });

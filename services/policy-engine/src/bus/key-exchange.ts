@@ -2,7 +2,7 @@
  * Rotates the cluster key. The new key travels between policy-engines encrypted with the current
  * key (encrypt-secret.ts of @quorate/runtime), and each node writes it to its key file. The previous
  * key stays valid meanwhile (key-ring.ts), so the order of nodes does not matter and an interrupted
- * rotation can be resumed.
+ * rotation can be resumed. A key that anyone can compute encrypts nothing, so it is never used here.
  */
 import { randomBytes } from "node:crypto";
 import type { Engine } from "@quorate/policy-engine";
@@ -13,10 +13,13 @@ import {
   isQuorateError,
   reasonOf,
 } from "@quorate/core";
+import { weakKeyFinding } from "@quorate/health";
 import {
+  type KeyRing,
   type LiveRing,
   type Logger,
   type QuorateConfig,
+  computableSecrets,
   encryptSecret,
   keepCommonKey,
   keyId,
@@ -42,6 +45,7 @@ export interface KeyExchange {
   /**
    * Advances the key rotation by one step. If `begin` is true and no rotation is in progress,
    * starts a new rotation.
+   * @throws QuorateError QUORATE_UNSAFE while a key is valid that anyone can compute
    */
   rotate(begin: boolean): Promise<KeyProgress>;
   /** Answers another policy-engine. The answer is empty if the two nodes share no key. */
@@ -72,8 +76,24 @@ type Answer = KeyAnswerProto | Silence;
 
 export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
   const { config, engine, ring, log } = parts;
+  const computable = computableSecrets(config.cluster, "cluster key");
+
+  /** Returns the valid keys that can protect a message, the current one first. */
+  function secretKeys(): readonly string[] {
+    const { key, former } = ring.ring;
+    return (former === null ? [key] : [key, former]).filter((one) => !computable.has(one));
+  }
+
+  function refuseComputableKey({ key, former }: KeyRing): void {
+    if (!computable.has(key) && !computable.has(former ?? key)) return;
+    const which = computable.has(key) ? "current" : "previous";
+    const { text } = weakKeyFinding(config.node, { which, file: config.paths.keyFile });
+    const message = `a rotation would send the new key under the old one. ${text}`;
+    throw new QuorateError("QUORATE_UNSAFE", message);
+  }
 
   async function rotate(begin: boolean): Promise<KeyProgress> {
+    refuseComputableKey(await ring.reload());
     const { voters, learners } = engine.electorate;
     const nodes = [...new Set([config.node, ...voters, ...learners])].toSorted();
     const known = await askAll(nodes, { name: NAME, take: undefined });
@@ -131,8 +151,7 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
 
   async function ask(node: NodeName, order: KeyOrderProto): Promise<Answer> {
     const context = orderContext(config.cluster, node);
-    const { key, former } = ring.ring;
-    const keys = former === null ? [key] : [key, former];
+    const keys = secretKeys();
     const boxes = keys.map((one) => encryptSecret(one, context, encodeKeyOrder(order)));
     const subject = parts.subjects.keys(node);
     try {
@@ -189,16 +208,15 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
     rotate,
     async answer(payload) {
       const context = orderContext(config.cluster, config.node);
-      const { key, former } = ring.ring;
       for (const box of decodeKeyBoxes(payload)) {
-        for (const one of former === null ? [key] : [key, former]) {
+        for (const one of secretKeys()) {
           const content = decryptSecret(one, context, box);
           if (content === null) continue;
           const answer = await carryOut(decodeKeyOrder(content));
           return encryptSecret(one, answerContext(context, box), encodeKeyAnswer(answer));
         }
       }
-      log.warn({}, "refused a key request that was encrypted with an unknown cluster key");
+      log.warn({}, "refused a key request that was encrypted with an unknown or weak cluster key");
       return new Uint8Array();
     },
   };

@@ -1,6 +1,6 @@
 /** Startup, step 2: loads the cluster key, configures the local nats-server and connects to it. */
 import { eventStreamName } from "@quorate/core";
-import type { BusState, JetStreamFacts } from "@quorate/health";
+import type { BusState, JetStreamFacts, WeakKey } from "@quorate/health";
 import {
   type Bus,
   type BusConnector,
@@ -17,6 +17,7 @@ import { watchAdmission } from "../bus/jetstream-admission.ts";
 import { watchReplica } from "../bus/jetstream-replica-watch.ts";
 import { watchJetStream } from "../bus/jetstream-watch.ts";
 import { askSystemd, createBusServer } from "../bus/reload-nats-server.ts";
+import { watchWeakKey } from "../bus/weak-key-watch.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { Readiness } from "@quorate/runtime";
 
@@ -27,6 +28,7 @@ export interface BusConnection {
   /** Null unless the cluster is configured with `secure: true`. */
   readonly busConfig: BusConfigSync | null;
   readonly busState: () => BusState;
+  readonly weakKey: () => WeakKey | null;
   /** Also starts the checks of JetStream that are due. */
   readonly jetStream: () => JetStreamFacts;
   readonly askServers: () => ReturnType<typeof askJetStreamServers>;
@@ -59,6 +61,7 @@ export async function connectBus(
     await configSync.poll();
     busConfig = configSync;
   }
+  const weakKey = await watchWeakKey({ config, ring, busConfig });
   const connector = await openBusConnector({ service: "policy-engine", config, log });
   shutdown.on("bus logins", () => connector.close());
   const bus = await connector.connect({ servers: config.nats.servers });
@@ -92,5 +95,5 @@ export async function connectBus(
     admit();
     return { jetStreamFault: fault(), replicaDifference: difference() };
   };
-  return { bus, connector, ring, busConfig, busState, jetStream, askServers };
+  return { bus, connector, ring, busConfig, busState, weakKey, jetStream, askServers };
 }

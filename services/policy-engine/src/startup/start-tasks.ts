@@ -46,7 +46,7 @@ import { readNetwork, writeDurable, writeNetwork } from "@quorate/runtime";
 import type { HostKeyPorts, NetworkFilePorts, PatrolPorts } from "@quorate/policy-engine";
 
 export interface TaskParts
-  extends RollingParts, Pick<BusConnection, "busConfig" | "busState" | "jetStream"> {
+  extends RollingParts, Pick<BusConnection, "busConfig" | "busState" | "weakKey" | "jetStream"> {
   readonly loop: PolicyLoop;
   readonly patrol: PatrolPorts;
   readonly fallbackRoutes: Pick<FallbackRoutes, "unconnected">;
@@ -84,6 +84,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
     ),
     bus: busState(),
     busProblems: busConfig?.problems() ?? [],
+    weakKey: parts.weakKey(),
     ...jetStream(),
     configErrors: readConfigProblems(config.paths),
     unitProblems: readUnitProblems(config.paths.run),

@@ -14,6 +14,7 @@ import {
   withoutFormer,
 } from "@quorate/core";
 import type { QuorateConfig } from "@quorate/runtime";
+import { weakKeyFinding } from "@quorate/health";
 import { CONFIG_DIRECTORY, weaknessOfKey } from "@quorate/setup";
 import { isParticipating } from "@quorate/wire";
 import { decodeText, readBytes } from "@quorate/runtime/input";
@@ -74,7 +75,7 @@ export async function adoptCluster(cli: Cli, machine: BootstrapMachine): Promise
 }
 
 async function requireAdoptable({ client, config, machine }: Adoption): Promise<void> {
-  const { readKeyRing } = await import("@quorate/runtime");
+  const { computableSecrets, readKeyRing } = await import("@quorate/runtime");
   const { haveQuorum } = await client.status();
   const refuse = (exit: number, message: string): never => {
     throw new CommandFailure(exit, message);
@@ -98,9 +99,14 @@ async function requireAdoptable({ client, config, machine }: Adoption): Promise<
       `${login} is set for the services and would break their new NATS login: ${advice}`,
     );
   }
-  const weakness = weaknessOfKey((await readKeyRing(config.paths)).key);
-  if (weakness !== null) {
-    refuse(EXIT.unsafe, `the cluster key ${weakness}. Run \`quorate keys rotate\` first`);
+  const { key, former } = await readKeyRing(config.paths);
+  const computable = computableSecrets(config.cluster, "cluster key");
+  for (const one of former === null ? [key] : [key, former]) {
+    const weakness = computable.has(one) ? "can be computed by anyone" : weaknessOfKey(one);
+    if (weakness === null) continue;
+    const which = one === key ? "current" : "previous";
+    const { remedy } = weakKeyFinding(config.node, { which, file: config.paths.keyFile });
+    refuse(EXIT.unsafe, `the ${which} cluster key ${weakness}. ${remedy}`);
   }
   const isOurs = config.rpc.listen?.endsWith(`:${DEFAULT_PORTS.control}`) === true;
   const tcp = isOurs ? [] : [DEFAULT_PORTS.control];

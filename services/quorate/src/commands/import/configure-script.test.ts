@@ -3,6 +3,7 @@
  * the same purpose in the 2007 PVFS2 failover document (see docs/reference/glossary.md).
  */
 import { execFile } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,7 +13,7 @@ import { findDebianProgram } from "@quorate/fixtures/debian-programs";
 
 const PROJECT = join(import.meta.dirname, "../../../../..");
 const SCRIPT = join(PROJECT, "deploy", "pvfs2", "pvfs2-ha-heartbeat-configure.sh");
-const KEY = "dcdebc13c41977eac8cca0023266a8b16d234262";
+const KEY = randomBytes(20).toString("hex");
 /**
  * The nodes have loopback addresses on which nothing listens, because `quorate import` tries to
  * connect to the other nodes.

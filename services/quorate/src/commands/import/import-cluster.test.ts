@@ -1,8 +1,10 @@
 /** Imports complete setups, and validates the output with the config parser and nats-server. */
 import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import {
   chmodSync,
   cpSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -31,7 +33,7 @@ import { cibFile } from "./initial-cib.ts";
 import { addImportCommand } from "./import.ts";
 import type { Machine } from "./local-machine.ts";
 
-const KEY = "dcdebc13c41977eac8cca0023266a8b16d234262";
+const KEY = "fd015a85865b5bf14e35e98ab0155e35254f9857";
 const FILES: Readonly<Record<string, string | Uint8Array>> = {
   "ha.cf": [
     "logfacility user",
@@ -45,8 +47,6 @@ const FILES: Readonly<Record<string, string | Uint8Array>> = {
     "node node1 node2 node3",
   ].join("\n"),
   authkeys: `auth 1\n1 sha1 ${KEY}\n`,
-  "weak-authkeys": "auth 1\n1 sha1 password\n",
-  "crc-authkeys": "auth 1\n1 crc\n",
   "corosync.conf": [
     "totem {\n version: 2\n cluster_name: web_1\n token: 5000\n crypto_hash: sha256\n}",
     "nodelist {",
@@ -54,7 +54,7 @@ const FILES: Readonly<Record<string, string | Uint8Array>> = {
     " node {\n  ring0_addr: 10.0.0.2\n  ring1_addr: 10.1.0.2\n  nodeid: 2\n }",
     "}",
   ].join("\n"),
-  authkey: Uint8Array.from({ length: 256 }, (_, at) => (at * 37 + 11) % 256),
+  authkey: randomBytes(256),
   "old-cib.xml": `<cib admin_epoch="0" epoch="3" num_updates="9"><configuration><crm_config>
     <cluster_property_set id="o"><attributes>
       <nvpair id="o1" name="default_action_timeout" value="90s"/></attributes></cluster_property_set>
@@ -63,7 +63,8 @@ const FILES: Readonly<Record<string, string | Uint8Array>> = {
     <constraints/></configuration><status><node_state id="1" uname="web1"/></status></cib>`,
 };
 const HEARTBEAT = ["--ha-cf", "ha.cf", "--authkeys", "authkeys"];
-const COROSYNC = ["--corosync-conf", "corosync.conf", "--authkey", "authkey"];
+const AUTHKEY = ["--authkey", "authkey"];
+const COROSYNC = ["--corosync-conf", "corosync.conf", ...AUTHKEY];
 
 let directory = "";
 let natsServer = "";
@@ -231,11 +232,11 @@ test("derives the same secrets from a key in all releases", async () => {
   plainAddress = "10.77.0.3";
   await run([...HEARTBEAT, "--output-dir", "new"]);
   expect(read("new", "keys", "cluster.key")).toMatchInlineSnapshot(`
-    "6d281614a35062ccb7d70ebc5727ec1523f6236f99079b47a77bacaef22eb677
+    "ad167a3ec559c8209960a62f0effbaccd8d39082df047a46a609a794a1a6689e
     "
   `);
   expect(read("new", "keys", "nats.password")).toMatchInlineSnapshot(`
-    "063f151d37afa2bcaccd6cbd5a480454b648656d6bd820ca4276acd957da7902
+    "f74d1ae3c559ca315f0df031f06cb4aa0b5116b70c68f46da3666752f6b60e60
     "
   `);
 });
@@ -360,7 +361,7 @@ const cibOf = (...nodes: readonly (readonly [id: string, name: string])[]): stri
 test("preserves capitals and underscores in names, and matches them case-insensitively", async () => {
   const nodes = ["ring0_addr: 10.3.0.1\nname: ERP_App1", "ring0_addr: 10.3.0.2\nname: ERP_db2"];
   writeFileSync(join(directory, "names.conf"), listOf(...nodes));
-  const args = ["--corosync-conf", "names.conf", "--output-dir", "new"];
+  const args = ["--corosync-conf", "names.conf", ...AUTHKEY, "--output-dir", "new"];
   const { failure, errors } = await run(
     [...args, "--address", "erp_db2=10.3.0.9"],
     "erp_app1.site",
@@ -387,7 +388,15 @@ test.each([
     listOf(`ring0_addr: ${net}.1`, `ring0_addr: ${net}.2`),
   );
   writeFileSync(join(directory, "auto.xml"), cibOf([two, "beta"], [one, "alpha"]));
-  const args = ["--corosync-conf", "auto.conf", "--cib", "auto.xml", "--output-dir", "new"];
+  const args = [
+    "--corosync-conf",
+    "auto.conf",
+    ...AUTHKEY,
+    "--cib",
+    "auto.xml",
+    "--output-dir",
+    "new",
+  ];
   expect((await run(args, "beta")).failure).toBeNull();
   expect(config("new").nodes.map(({ name, address }) => `${name} ${address}`)).toEqual([
     `alpha ${net}.1`,
@@ -399,7 +408,15 @@ test("rejects two nodes that map to the same CIB node, and reports both lines", 
   const nodes = ["ring0_addr: 10.3.0.1\nname: alpha", "ring0_addr: 10.3.0.2\nnodeid: 1"];
   writeFileSync(join(directory, "one.conf"), listOf(...nodes));
   writeFileSync(join(directory, "one.xml"), cibOf(["1", "alpha"]));
-  const args = ["--corosync-conf", "one.conf", "--cib", "one.xml", "--output-dir", "new"];
+  const args = [
+    "--corosync-conf",
+    "one.conf",
+    ...AUTHKEY,
+    "--cib",
+    "one.xml",
+    "--output-dir",
+    "new",
+  ];
   const { failure, errors } = await run(args, "alpha");
   expect(failure?.exit).toBe(65);
   expect(errors).toMatch(
@@ -460,15 +477,32 @@ test("adds a witness on the first network only", async () => {
   ]);
 });
 
+const WEAK_HEARTBEAT = ["--ha-cf", "ha.cf", "--authkeys", "weak"];
+const OPEN_COROSYNC = ["--corosync-conf", "open.conf", "--cib", "old-cib.xml", "--node", "web1"];
+
 test.each([
-  { file: "weak-authkeys", says: "the old key has only 8 characters" },
-  { file: "crc-authkeys", says: "the old key is missing, so anyone can derive the new secrets" },
-])("accepts $file with a warning that explains the fix", async ({ file, says }) => {
-  const args = ["--ha-cf", "ha.cf", "--authkeys", file, "--output-dir", "new"];
-  const { failure, out } = await run(args);
-  expect(failure).toBeNull();
-  expect(out).toContain(`WEAK KEY: ${says}`);
-  expect(out).toContain(`openssl rand -hex 32 into ${file} on all nodes, and import again`);
+  { args: WEAK_HEARTBEAT, weak: "auth 1\n1 crc\n", says: "weak: the secret is missing" },
+  { args: WEAK_HEARTBEAT, weak: "auth 3\n3 md5 Hello!\n", says: "has fewer than 20 characters" },
+  {
+    args: WEAK_HEARTBEAT,
+    weak: "auth 1\n1 sha1 dcdebc13c41977eac8cca0023266a8b16d234262\n",
+    says: "weak: the secret is a published example",
+  },
+  { args: OPEN_COROSYNC, weak: "", says: "open.conf: the secret is missing" },
+  { args: [...OPEN_COROSYNC, "--authkey", "weak"], weak: "\0".repeat(128), says: "simple pattern" },
+])("refuses a weak secret, and its advice works: $says", async ({ args, weak, says }) => {
+  writeFileSync(join(directory, "weak"), weak);
+  writeFileSync(join(directory, "open.conf"), read("corosync.conf").replace("sha256", "none"));
+  const { failure } = await run([...args, "--output-dir", "new"]);
+  expect(failure).toMatchObject({ exit: 65, message: expect.stringContaining(says) });
+  expect(failure!.message).not.toMatch(/Hello!|dcdebc13/);
+  expect(existsSync(join(directory, "new"))).toBe(false);
+
+  const advice = failure!.message.replaceAll("/root/", `${directory}/`);
+  execFileSync("sh", ["-c", /^ {2}(\(umask.*)$/m.exec(advice)![1]!]);
+  const [, option = "", file = ""] = /with (--authkeys?) (\S+)\. /.exec(advice)!;
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+  expect((await run([...args, option, file, "--output-dir", "new"])).failure).toBeNull();
   await expectUsable("new");
 });
 

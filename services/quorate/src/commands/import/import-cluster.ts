@@ -20,11 +20,10 @@ import {
   readCorosyncConf,
   readHaCf,
   unresolvedHosts,
-  weaknessOfKey,
 } from "@quorate/setup";
 import { resolve } from "node:path";
 import { cibNodes, readOldCib } from "./initial-cib.ts";
-import { derivedSecrets } from "./derived-secrets.ts";
+import { refuseWeakSecret } from "./refuse-weak-secret.ts";
 import { chooseNodeFiles } from "./choose-node-files.ts";
 import {
   type ImportOptions,
@@ -63,6 +62,7 @@ export async function importCluster(
     ([witness, [address = ""]]) => ({ name: spell(witness), address }),
   );
   const { old, key } = await readOld(cli, files);
+  refuseWeakSecret(key, files);
   const { env, cwd } = cli.environment;
   const folder = resolve(env["INIT_CWD"] ?? cwd, options.outputDir);
   const cib = options.cib === undefined ? null : await readOldCib(cli, options.cib, folder);
@@ -91,7 +91,8 @@ export async function importCluster(
   const sbd = sbdFile === null ? null : accept(cli, sbdFile.file, sbdFile.read);
   const setup = sbd === null ? planned.setup : { ...planned.setup, sbd };
   const notes = [...planned.notes, ...(sbd?.notes ?? [])];
-  const secret = derivedSecrets(key, setup.cluster);
+  const { importedSecrets } = await import("@quorate/runtime");
+  const secret = importedSecrets(key, setup.cluster);
   const { files: ofNode, unencryptedPeer } = await chooseNodeFiles(setup, {
     secret,
     folder,
@@ -119,8 +120,6 @@ export async function importCluster(
       note,
       ...leftOver(sources.cib, names),
     ],
-    weakKey: weaknessOfKey(key),
-    keyFile: files.key,
   };
 }
 

@@ -22,9 +22,6 @@ export interface ImportReport {
   /** The manual steps that are needed before a cluster of two nodes can fail over. */
   readonly twoNodeSteps: readonly string[];
   readonly notes: readonly ImportNote[];
-  /** Why the old cluster's shared key is weak, or null if the key is strong. */
-  readonly weakKey: string | null;
-  readonly keyFile: string | null;
 }
 
 interface Chapter {
@@ -105,17 +102,9 @@ function unneededLines(notes: readonly ImportNote[]): readonly string[] {
 }
 
 function remainingSteps(report: ImportReport): readonly string[] {
-  const { setup, unencryptedPeer, folder, isInPlace, weakKey, keyFile } = report;
+  const { setup, unencryptedPeer, folder, isInPlace } = report;
   const { node, nodes, links, hasCib } = setup;
-  const steps: string[] = [];
-  if (weakKey !== null) {
-    const advice =
-      keyFile === null
-        ? "Run corosync-keygen on one node, copy the key to all nodes, and import with --authkey"
-        : `Put a key from openssl rand -hex 32 into ${keyFile} on all nodes, and import again`;
-    steps.push(`WEAK KEY: the old key ${weakKey}. ${advice}`);
-  }
-  steps.push("Import on every node, with the same files and addresses");
+  const steps = ["Import on every node, with the same files and addresses"];
   if (unencryptedPeer !== null) {
     const text = `these files match the setup that an earlier version wrote on ${unencryptedPeer}`;
     steps.push(`NOT ENCRYPTED: ${text}. Once all nodes are running, run quorate init --adopt`);

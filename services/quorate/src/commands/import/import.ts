@@ -16,6 +16,7 @@ import { type Machine, localMachine } from "./local-machine.ts";
 
 const HELP = `
 Run it on every node: the same files give the same keys. No file is overwritten.
+The keys are derived from the old secret, so a missing or weak one is refused.
 With --ldev-conf, run it once. It prints resources for "quorate configure load",
 or writes them to lustre.crm in --output-dir.`;
 

@@ -1,4 +1,5 @@
 /** Tests `quorate sbd` on files, and the import of the sbd daemon's settings. */
+import { randomBytes } from "node:crypto";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -68,7 +69,7 @@ test.each([
 test("import takes the disks and their timeout from the sbd daemon, if it is in use", async () => {
   const nodes = [1, 2, 3].map((n) => `node {\nring0_addr: 127.0.0.${n}\nname: n${n}\n}\n`);
   write("corosync.conf", `totem {\ncluster_name: c\n}\nnodelist {\n${nodes.join("")}}\n`);
-  write("authkey", "0123456789abcdef".repeat(8));
+  write("authkey", randomBytes(128));
   mkdirSync(join(directory, "default"));
   const imported = async (settings: string, folder: string): Promise<string> => {
     write("default/sbd", `SBD_WATCHDOG_DEV=/dev/watchdog\n${settings}`);
