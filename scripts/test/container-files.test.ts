@@ -3,6 +3,8 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseConfig } from "@quorate/runtime";
+import { weaknessOfKey } from "@quorate/setup";
 import { expect, onTestFinished, test } from "vitest";
 
 const FOLDER = join(import.meta.dirname, "../../deploy/containers");
@@ -32,3 +34,26 @@ test("the DaemonSet requests CPU and memory, and limits neither", () => {
   expect(text).toMatch(/requests: \{ cpu: \S+, memory: \S+ \}/);
   expect(text).not.toContain("limits:");
 });
+
+test.each(["three", "five", "host"])("the example %s is encrypted", (name) => {
+  expect(isEncrypted(join(FOLDER, name, "quorate.yaml"))).toBe(true);
+});
+
+test("the Kubernetes recipe makes an encrypted cluster with a random key", () => {
+  const page = readFileSync(join(FOLDER, "../../docs/recipes/kubernetes.md"), "utf8");
+  const [, commands = ""] = /^```\n([^]*?)^kubectl /m.exec(page) ?? [];
+  const keys = [1, 2].map(() => {
+    const cwd = mkdtempSync(join(tmpdir(), "quorate-kubernetes-"));
+    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    execFileSync("sh", ["-ec", commands.replaceAll("deploy/containers", FOLDER)], { cwd });
+    expect(isEncrypted(join(cwd, "quorate.yaml"))).toBe(true);
+    return readFileSync(join(cwd, "cluster.key"), "utf8");
+  });
+  expect([new Set(keys).size, ...keys.map(weaknessOfKey)]).toEqual([2, null, null]);
+});
+
+function isEncrypted(file: string): boolean {
+  const env = { QUORATE_NODE: "node1", QUORATE_PATHS_DATA: "/dev/null" };
+  const { secure, nats } = parseConfig({ file, text: readFileSync(file, "utf8"), env });
+  return secure && nats.servers.every((server) => server.startsWith("tls://"));
+}
