@@ -14,6 +14,7 @@ const DEFAULTS: AgentPlaces = {
   resourceAgents: [join(OCF_ROOT, "resource.d")],
   fenceAgents: ["/usr/sbin"],
   environmentFile: "/etc/default/quorate",
+  data: "/var/lib/quorate",
 };
 
 /** Caches the agent directories, so that the node's configuration is read only once per command. */

@@ -1,6 +1,8 @@
 /** Runs the action of an agent that the user has asked for, and returns its unparsed output. */
 import { type XmlElement, attribute } from "@quorate/cib";
 import { AGENT_FILE, fenceEnvironment, findExecutable } from "@quorate/machine/agents";
+import { QuorateError, SECRET_MASK } from "@quorate/core";
+import { readResourceSecrets, secretDirectories } from "@quorate/runtime/input";
 import { type RunResult, runProcess } from "@quorate/runtime/agents";
 import { agentDirectoriesOf } from "./agent-directories.ts";
 import { FENCE_AGENT_NAME } from "./fence-agents.ts";
@@ -24,8 +26,7 @@ export async function runAgent(
   const standard = attribute(definition, "class");
   if (standard === "ocf") {
     if (question.task === "meta-data") return runOcfMetaData(environment, definition, question);
-    const input = { ...question, mayWrite: true };
-    return (await runOcfValidation(environment, definition, input))?.run ?? null;
+    return validateWithSecrets(environment, definition, question);
   }
   if (standard !== "stonith") return null;
   const { task, timeoutMs, parameters } = question;
@@ -47,4 +48,26 @@ export async function runAgent(
   const safe = lines.filter((line) => !/[\r\n]|^\s*(?:action|option|operation)\s*=/i.test(line));
   const stdin = [...safe, `action=${task === "meta-data" ? "metadata" : task}`, ""].join("\n");
   return runProcess({ command, args: [], stdin, ...usual }).result;
+}
+
+/** The files' permissions decide whether this user can read the secrets. */
+async function validateWithSecrets(
+  environment: AgentEnvironment,
+  definition: XmlElement,
+  question: AgentQuestion,
+): Promise<RunResult | null> {
+  const { provider = null, type = "" } = definition.attributes;
+  const { values, faults } = await readResourceSecrets(
+    { agent: { class: "ocf", provider, type }, parameters: question.parameters },
+    secretDirectories((await agentDirectoriesOf(environment)).data),
+  );
+  if (faults.length > 0) throw new QuorateError("QUORATE_NOT_FOUND", faults.join("\n"));
+  const input = { ...question, parameters: { ...question.parameters, ...values }, mayWrite: true };
+  const run = (await runOcfValidation(environment, definition, input))?.run ?? null;
+  const secrets = Object.values(values).filter((value) => value !== "");
+  const masked = (text: string): string =>
+    secrets
+      .toSorted((a, b) => b.length - a.length)
+      .reduce((rest, secret) => rest.replaceAll(secret, SECRET_MASK), text);
+  return run && { ...run, stdout: masked(run.stdout), stderr: masked(run.stderr) };
 }

@@ -12,7 +12,7 @@ import {
   pathTo,
   plainParameters,
 } from "@quorate/cib";
-import type { Issue } from "@quorate/core";
+import { type Issue, referredSecret } from "@quorate/core";
 import type { SandboxedValidation } from "@quorate/machine/validation";
 import { OCF_EXIT, agentErrorText, missingProgram } from "@quorate/ocf";
 import type { RunResult } from "@quorate/runtime/agents";
@@ -57,7 +57,9 @@ export async function validate(
   if (metaData?.actions.some(({ name }) => name === "validate-all") !== true) return null;
   const owners = definition === resource ? [resource] : [definition, resource];
   const all = Object.entries(plainParameters(root, owners));
-  const open = all.filter(([name, value]) => !isSecretName(name) && !isMasked(value));
+  const open = all.filter(
+    ([name, value]) => !isSecretName(name) && !isMasked(value) && referredSecret(value) === null,
+  );
   const parameters = Object.fromEntries(open);
   const known = cache.get(environment) ?? new Map<string, Promise<SandboxedValidation | null>>();
   cache.set(environment, known);

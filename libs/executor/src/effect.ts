@@ -33,6 +33,11 @@ export interface RunOutcome {
   readonly cause?: FailureCause;
 }
 
+/** `why` says what is wrong with the secret, and never has a part of its value. */
+export type SecretReading =
+  | { readonly ok: true; readonly value: string }
+  | { readonly ok: false; readonly why: string };
+
 export type ExecutorInput =
   /** Always the first input. Triggers recovery from the records passed to the constructor. */
   | { readonly kind: "restored" }
@@ -52,6 +57,12 @@ export type ExecutorInput =
       readonly callId: number;
       readonly pid: number;
       readonly startTime: string | null;
+    }
+  /** Answers `readSecrets`, with a reading for each name. */
+  | {
+      readonly kind: "secretsRead";
+      readonly callId: number;
+      readonly readings: ReadonlyMap<string, SecretReading>;
     }
   /** The agent was not started, because the last-moment quorum check (`mayBegin`) failed. */
   | { readonly kind: "withheld"; readonly callId: number }
@@ -94,6 +105,7 @@ export type ExecutorEffect =
    * - `active`: true if the history shows a start and no later stop. Used by agents that keep no
    *   state.
    * - `watch`: replaces the resource's watch before the agent runs.
+   * - `secrets`: values that replace these parameters in the agent's environment, and only there.
    */
   | {
       readonly kind: "spawn";
@@ -104,6 +116,14 @@ export type ExecutorEffect =
       readonly operation: Operation;
       readonly active: boolean;
       readonly watch?: readonly WatchTarget[];
+      readonly secrets?: Readonly<Record<string, string>>;
+    }
+  /** Reads secrets, and waits up to `waitMs` for those that are missing. */
+  | {
+      readonly kind: "readSecrets";
+      readonly callId: number;
+      readonly names: readonly string[];
+      readonly waitMs: number;
     }
   | { readonly kind: "unwatch"; readonly resource: ResourceId }
   /** Kills the process group of a run. An `ended` input follows as usual. */
@@ -134,3 +154,5 @@ export type ExecutorEffect =
   | { readonly kind: "repeat"; readonly results: readonly OperationResult[] }
   /** Tells the subscribers that they have every result of a `repeatResults`. */
   | { readonly kind: "repeatEnd" };
+
+export type SpawnRequest = Extract<ExecutorEffect, { readonly kind: "spawn" }>;

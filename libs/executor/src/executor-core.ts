@@ -5,14 +5,21 @@
  *
  * See also command-admission.ts (command admission), restart-permits.ts (restarts without quorum),
  * resource-queues.ts (scheduling), resource-watches.ts (early monitors), early-recoveries.ts
- * (repeated attempts), agent-calls.ts (changed definitions), looks.ts (calls without a history) and
- * store-records.ts (persistent state). Source: decision "Authority".
+ * (repeated attempts), agent-calls.ts (changed definitions), looks.ts (calls without a history),
+ * resource-secrets.ts (`secret:NAME`) and store-records.ts (persistent state).
+ * Source: decision "Authority".
  */
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import { OCF_EXIT } from "@quorate/ocf";
 import { isActivation, tiedActivation, withoutTies } from "./activations.ts";
 import { singleCall } from "./agent-calls.ts";
-import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
+import type {
+  ExecutorEffect,
+  ExecutorInput,
+  RunOutcome,
+  SpawnRequest,
+  StoredRecord,
+} from "./effect.ts";
 import { DefinitionTracker } from "./definition-tracker.ts";
 import { hasFoundOtherDisk, reportsNewDisk } from "./disk-grants.ts";
 import { EarlyRecoveries, type NextStep } from "./early-recoveries.ts";
@@ -27,6 +34,7 @@ import { digestOfResults } from "./history-digest.ts";
 import { isolationStops } from "./isolation-stops.ts";
 import { type Job, ResourceQueues, type Run, isOverdue } from "./resource-queues.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
+import { ResourceSecrets, type AfterReading } from "./resource-secrets.ts";
 import { ResourceWatches } from "./resource-watches.ts";
 import { RestartPermits, isRestartStep } from "./restart-permits.ts";
 import { ReportWindow } from "./unacknowledged-results.ts";
@@ -102,6 +110,7 @@ class Core implements ExecutorCore {
   readonly #history: History;
   readonly #definitions: DefinitionTracker;
   readonly #permits: RestartPermits;
+  readonly #secrets: ResourceSecrets;
   readonly #queues: ResourceQueues;
   readonly #looks: Looks;
   readonly #flights = new FlightRecords();
@@ -139,10 +148,13 @@ class Core implements ExecutorCore {
     this.#history = new History(results.map(({ held: _held, ...result }) => result));
     this.#definitions = new DefinitionTracker(results);
     this.#permits = new RestartPermits(sameBoot ? this.#stored.permits : [], this.#history);
+    this.#secrets = new ResourceSecrets(sameBoot ? this.#stored.secrets : [], (records) =>
+      this.#persist(records),
+    );
     this.#queues = new ResourceQueues(config.parallelMax, (run) => this.#recoveries.isPaused(run));
     this.#looks = new Looks({
       parallelMax: config.parallelMax,
-      emit: (effect) => this.#effects.push(effect),
+      emit: (effect) => this.#emit(effect),
       begin: (operation) => this.#beginLook(operation),
     });
     this.#lastCallId = Math.max(
@@ -191,9 +203,13 @@ class Core implements ExecutorCore {
         return this.#spawned(input);
       case "withheld":
         return this.#withheld(input.callId, time);
-      case "ended":
-        this.#looks.onEnded(input.callId, input.outcome, input.lingering, time.nowMs);
-        return this.#ended(input, time);
+      case "secretsRead":
+        return this.#follow(input.callId, this.#secrets.onRead(input.callId, input.readings), time);
+      case "ended": {
+        const outcome = this.#secrets.afterAgent(input.callId, input.outcome);
+        this.#looks.onEnded(input.callId, outcome, input.lingering, time.nowMs);
+        return this.#ended({ ...input, outcome }, time);
+      }
       case "gone":
         this.#looks.onGone(input.callId);
         return this.#gone(input.callId);
@@ -565,6 +581,7 @@ class Core implements ExecutorCore {
     this.#watches.forget(resource);
     this.#recoveries.forget(resource);
     this.#definitions.forget(resource);
+    this.#secrets.forget(resource);
     this.#cancel((operation) => operation.resource === resource, time);
     this.#persist(this.#history.forget((operation) => operation.resource === resource));
   }
@@ -609,7 +626,7 @@ class Core implements ExecutorCore {
     if (run === null) return;
     run.cancelled = true;
     const outcome = { status: "error", rc: 1, exitReason: QUORUM_LOST } as const;
-    this.#ended({ kind: "ended", callId, outcome, lingering: false }, time);
+    this.#handle({ kind: "ended", callId, outcome, lingering: false }, time);
   }
 
   #ended(
@@ -682,7 +699,8 @@ class Core implements ExecutorCore {
   #store(run: Run, result: OperationResult): void {
     const { resource, intervalMs } = run.operation;
     const held = intervalMs === 0 ? this.#definitions.of(resource) : undefined;
-    const history = this.#history.put(result, held);
+    const secrets = held === undefined ? [] : this.#secrets.afterResult(result, held);
+    const history = [...this.#history.put(result, held), ...secrets];
     if (this.#queues.isBlocked(resource)) return this.#persist(history);
     const willRepeat = intervalMs > 0 && !run.cancelled;
     const flight = willRepeat
@@ -844,16 +862,19 @@ class Core implements ExecutorCore {
     const own = monitors.find(
       ({ task, intervalMs }) => task === "monitor" && intervalMs === asked.intervalMs,
     );
-    const call = withoutMarks(singleCall(own ?? asked, this.#definitions.of(resource)));
+    const held = this.#definitions.of(resource);
+    const call = withoutMarks(singleCall(own ?? asked, held));
+    const operation = { ...call, meta: { ...call.meta, [LOOK_META]: "true" } };
     const callId = this.#nextCallId();
-    this.#effects.push({
+    const request: SpawnRequest = {
       kind: "spawn",
       callId,
       session: this.#lookSession,
       authority: this.#gate.record.authority,
-      operation: { ...call, meta: { ...call.meta, [LOOK_META]: "true" } },
+      operation,
       active: this.#history.isStarted(resource),
-    });
+    };
+    this.#effects.push(this.#secrets.begin({ request, operation, held }));
     return callId;
   }
 
@@ -896,7 +917,7 @@ class Core implements ExecutorCore {
   #spawn({ callId }: Run, operation: Operation, active: boolean, time: Time): void {
     const watch = operation.intervalMs > 0 ? this.#watchBefore(operation, time) : [];
     const recordedAs = this.#flights.covering(operation) ?? callId;
-    this.#effects.push({
+    const request: SpawnRequest = {
       kind: "spawn",
       callId,
       ...(recordedAs === callId ? {} : { recordedAs }),
@@ -905,7 +926,20 @@ class Core implements ExecutorCore {
       operation: this.#history.forAgent(withoutMarks(operation)),
       active,
       ...(watch.length === 0 ? {} : { watch }),
-    });
+    };
+    const held = this.#definitions.of(operation.resource);
+    this.#effects.push(this.#secrets.begin({ request, operation, held }));
+  }
+
+  /** Continues a call whose secrets have been read. Another DC may have claimed the executor. */
+  #follow(callId: number, next: AfterReading, time: Time): void {
+    if ("outcome" in next) this.#handle({ kind: "ended", callId, ...next, lingering: false }, time);
+    else this.#effects.push({ ...next.request, authority: this.#gate.record.authority });
+  }
+
+  #emit(effect: ExecutorEffect): void {
+    if (effect.kind === "kill") this.#secrets.onKill(effect.callId);
+    this.#effects.push(effect);
   }
 
   #watchBefore(operation: Operation, { nowMs }: Time): readonly WatchTarget[] {
@@ -946,7 +980,7 @@ class Core implements ExecutorCore {
   #kill(run: Run): void {
     if (run.cancelled) return;
     run.cancelled = true;
-    this.#effects.push({ kind: "kill", callId: run.callId });
+    this.#emit({ kind: "kill", callId: run.callId });
   }
 
   #report({ nowMs }: Time): void {

@@ -13,7 +13,14 @@ import {
   WakeTimer,
   type Written,
 } from "@quorate/core";
-import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
+import type {
+  ExecutorEffect,
+  ExecutorInput,
+  RunOutcome,
+  SecretReading,
+  SpawnRequest,
+  StoredRecord,
+} from "./effect.ts";
 import type { ExecutorCore } from "./executor-core.ts";
 import { isFailure } from "./failure.ts";
 import { groupEffects } from "./group-effects.ts";
@@ -21,7 +28,6 @@ import { isLook } from "./looks.ts";
 import type { ExecutorReply, ExecutorReport, ExecutorRequest, OperationResult } from "./types.ts";
 import type { WatchTarget } from "./watch-target.ts";
 
-export type SpawnRequest = Extract<ExecutorEffect, { readonly kind: "spawn" }>;
 export type ReapRequest = Extract<ExecutorEffect, { readonly kind: "reap" }>;
 
 export interface RunningAgent {
@@ -64,6 +70,11 @@ export interface WatchPort {
   unwatch(resource: ResourceId): void;
 }
 
+export interface SecretPort {
+  /** Calls `onRead` once, after it has returned, and also if the disk hangs. */
+  read(name: string, onRead: (reading: SecretReading) => void): void;
+}
+
 export interface ExecutorPorts {
   readonly timers: Timers;
   /** Defers a step so that inputs arriving together are batched. See CoreLoop. */
@@ -71,6 +82,7 @@ export interface ExecutorPorts {
   readonly log: Log;
   readonly store: { write(records: readonly StoredRecord[], written: Written): void };
   readonly agents: AgentPort;
+  readonly secrets: SecretPort;
   /** Without it, only the regular monitors find failures. */
   readonly watches?: WatchPort;
   /** Sends a report to the DC. Delivery may fail; the core resends until acknowledged. */
@@ -98,6 +110,9 @@ const TICK_MS = 100;
 /** In idle mode, ticks only signal liveness, and monitors have a timer of their own. */
 const IDLE_TICK_MS = 500;
 
+/** The pause between two readings of a secret that is missing. */
+const REREAD_MS = 100;
+
 const NOT_STARTED: RunOutcome = { status: "error", rc: 1, exitReason: "" };
 
 type From = "bus" | "local";
@@ -112,6 +127,8 @@ export class ExecutorLoop {
   /** The authority of the last claim that was answered, and so is on disk. */
   #claimed: SpawnRequest["authority"] | null = null;
   #lastToken = 0;
+  /** The number of calls that wait for their secrets. */
+  #readers = 0;
   #isStopped = false;
   #isIdleMode = false;
   readonly #ticker: Ticker;
@@ -183,7 +200,8 @@ export class ExecutorLoop {
 
   /** True if inputs are pending, or if stopping now would lose the result of a running agent. */
   get isBusy(): boolean {
-    return this.#loop.size > 0 || [...this.#runs.values()].some((run) => !run.mayBeLeft());
+    if (this.#loop.size > 0 || this.#readers > 0) return true;
+    return [...this.#runs.values()].some((run) => !run.mayBeLeft());
   }
 
   /** Stops the tick timer, which drives the recurring monitors. */
@@ -238,6 +256,8 @@ export class ExecutorLoop {
       }
       case "spawn":
         return this.#watchAndSpawn(effect);
+      case "readSecrets":
+        return this.#readSecrets(effect);
       case "unwatch":
         return this.#ports.watches?.unwatch(effect.resource);
       case "kill":
@@ -258,6 +278,23 @@ export class ExecutorLoop {
       case "repeatEnd":
         return this.#ports.repeatEnd();
     }
+  }
+
+  #readSecrets({ callId, names, waitMs }: Extract<ExecutorEffect, { kind: "readSecrets" }>): void {
+    const { secrets, timers } = this.#ports;
+    const untilMs = timers.nowMs() + waitMs;
+    const readings = new Map<string, SecretReading>();
+    const read = (name: string): void =>
+      secrets.read(name, (reading) => {
+        if (!reading.ok && timers.nowMs() < untilMs && !this.#isStopped)
+          return void timers.after(REREAD_MS, () => read(name));
+        readings.set(name, reading);
+        if (readings.size < names.length) return;
+        this.#readers -= 1;
+        this.#post({ kind: "secretsRead", callId, readings });
+      });
+    this.#readers += 1;
+    for (const name of names) read(name);
   }
 
   #watchAndSpawn(request: SpawnRequest): void {

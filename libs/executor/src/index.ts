@@ -1,4 +1,10 @@
-export type { ExecutorEffect, RunOutcome, StoredRecord } from "./effect.ts";
+export type {
+  ExecutorEffect,
+  RunOutcome,
+  SecretReading,
+  SpawnRequest,
+  StoredRecord,
+} from "./effect.ts";
 export { createExecutorCore } from "./executor-core.ts";
 export type { ExecutorCore } from "./executor-core.ts";
 export { ExecutorLoop, levelOf } from "./executor-loop.ts";
@@ -7,7 +13,7 @@ export type {
   ExecutorPorts,
   ReapRequest,
   RunningAgent,
-  SpawnRequest,
+  SecretPort,
   WatchListener,
   WatchPort,
 } from "./executor-loop.ts";
@@ -48,6 +54,7 @@ export {
   HOLDER_META,
   RECHECK_META,
   RETRY_META,
+  SECRETS_META,
   SPARE_META,
   UNPROVIDED_META,
   WITHOUT_PROVIDER,

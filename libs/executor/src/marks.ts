@@ -38,6 +38,8 @@ export const AS_RUNNING_META = "quorate_as_running";
 export const INTERIM_META = "quorate_interim";
 /** On a start or recurring monitor: someone may migrate the resource by hand. */
 export const MIGRATABLE_META = "quorate_migratable";
+/** On an operation with a parameter `secret:NAME`: all nodes take that for a reference. */
+export const SECRETS_META = "quorate_secrets";
 
 const MARKS: ReadonlySet<string> = new Set([
   AT_THRESHOLD_META,
@@ -53,6 +55,7 @@ const MARKS: ReadonlySet<string> = new Set([
   AS_RUNNING_META,
   INTERIM_META,
   MIGRATABLE_META,
+  SECRETS_META,
 ]);
 
 /** See `FAILED_STOP_RULES`. Release 0.8.0 knows only the first three. */

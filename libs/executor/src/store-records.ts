@@ -1,6 +1,7 @@
 /**
  * The executor's persistent records. All records survive an executor crash. After a reboot, the
- * operation history, the records of in-flight runs and the restart permits are discarded.
+ * operation history, the records of in-flight runs, the restart permits and the secrets are
+ * discarded.
  */
 import type { Authority, BootId, NodeName, ResourceId, SessionId, WallMs } from "@quorate/core";
 import type { StoredRecord } from "./effect.ts";
@@ -38,6 +39,14 @@ export interface PermitRecord {
   readonly transitionKey: string;
 }
 
+/** The secrets with which a resource may be active: see resource-secrets.ts. */
+export interface SecretsRecord {
+  readonly resource: ResourceId;
+  readonly values: readonly (readonly [name: string, value: string])[];
+  /** True once an agent has started or found the copy with these values. */
+  readonly hasRun: boolean;
+}
+
 /** Releases before 0.8.0 store no `held`, and neither does a recurring operation. */
 export interface StoredResult extends OperationResult {
   /** The resource's definitions after this result. */
@@ -56,6 +65,7 @@ export interface Stored {
   readonly history: readonly StoredResult[];
   readonly flights: readonly FlightRecord[];
   readonly permits: readonly PermitRecord[];
+  readonly secrets: readonly SecretsRecord[];
   /** Keys of the records to delete after a reboot. */
   readonly volatileKeys: readonly string[];
 }
@@ -67,7 +77,8 @@ const GATE_KEY = "gate";
 const HISTORY_PREFIX = "history/";
 const FLIGHT_PREFIX = "flight/";
 const PERMIT_PREFIX = "permit/";
-const VOLATILE_PREFIXES = [HISTORY_PREFIX, FLIGHT_PREFIX, PERMIT_PREFIX];
+const SECRETS_PREFIX = "secrets/";
+const VOLATILE_PREFIXES = [HISTORY_PREFIX, FLIGHT_PREFIX, PERMIT_PREFIX, SECRETS_PREFIX];
 
 /**
  * Identifies an operation across runs. A new result replaces the previous one with the same key.
@@ -121,6 +132,14 @@ export function permitRemoval(resource: string): StoredRecord {
   return { key: PERMIT_PREFIX + resource, value: null };
 }
 
+export function secretsRecord(secrets: SecretsRecord): StoredRecord {
+  return { key: SECRETS_PREFIX + secrets.resource, value: JSON.stringify(secrets) };
+}
+
+export function secretsRemoval(resource: string): StoredRecord {
+  return { key: SECRETS_PREFIX + resource, value: null };
+}
+
 /**
  * Parses all records of a store. The records are not validated, because the storage layer has
  * checksums.
@@ -131,6 +150,7 @@ export function readStored(records: Iterable<StoredRecord>): Stored {
   const history: StoredResult[] = [];
   const flights: FlightRecord[] = [];
   const permits: PermitRecord[] = [];
+  const secrets: SecretsRecord[] = [];
   const volatileKeys: string[] = [];
   for (const { key, value } of records) {
     if (value === null) continue;
@@ -139,7 +159,8 @@ export function readStored(records: Iterable<StoredRecord>): Stored {
     if (key.startsWith(HISTORY_PREFIX)) history.push(JSON.parse(value) as StoredResult);
     if (key.startsWith(FLIGHT_PREFIX)) flights.push(JSON.parse(value) as FlightRecord);
     if (key.startsWith(PERMIT_PREFIX)) permits.push(JSON.parse(value) as PermitRecord);
+    if (key.startsWith(SECRETS_PREFIX)) secrets.push(JSON.parse(value) as SecretsRecord);
     if (VOLATILE_PREFIXES.some((prefix) => key.startsWith(prefix))) volatileKeys.push(key);
   }
-  return { bootId, gate, history, flights, permits, volatileKeys };
+  return { bootId, gate, history, flights, permits, secrets, volatileKeys };
 }

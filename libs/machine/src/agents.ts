@@ -24,6 +24,8 @@ export interface AgentPlaces {
   readonly fenceAgents: readonly string[];
   /** Path of the file with environment variables for all agents. */
   readonly environmentFile: string;
+  /** `paths.data`, which has the shared secrets. */
+  readonly data: string;
 }
 
 /** Returns the places that a node's configuration names. */
@@ -33,6 +35,7 @@ export function agentPlacesOf({ node, paths }: Pick<QuorateConfig, "node" | "pat
     resourceAgents: paths.ocfAgents,
     fenceAgents: paths.fenceAgents,
     environmentFile: paths.agentEnvironment,
+    data: paths.data,
   };
 }
 

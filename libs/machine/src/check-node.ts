@@ -28,18 +28,21 @@ export interface NodeCheckOptions extends Machine {
   /** The virtual machines that may run here. Default: none. */
   readonly guests?: readonly GuestNeed[];
   readonly watchdogDevice?: string | null;
+  /** False below feature level 10, where a resource's `secret:NAME` is literal. Default: true. */
+  readonly resolvesSecrets?: boolean;
   readonly wallMs: number;
 }
 
 export async function checkNode(options: NodeCheckOptions): Promise<NodeFacts> {
   const { node, needs, paths, run, pvfs2 = null, watchdogDevice = null, wallMs: atMs } = options;
+  const { resolvesSecrets = true } = options;
   const inspector = createInspector(run, START_LIMIT_MS);
   const places = agentPlacesOf({ node, paths });
   const [common, ofPvfs2, fenceSecrets, starts, watchdog, guests] = await Promise.all([
     commonFacts(inspector, options, (need) => mayRunOn(need, node)),
     pvfs2 === null ? {} : pvfs2Facts(inspector, pvfs2),
     fenceSecretFacts(inspector, options.fenceDevices, places),
-    startFacts(inspector, options.starts, { places, atMs }),
+    startFacts(inspector, options.starts, { places, atMs, resolvesSecrets }),
     watchdogDevice === null ? ("unknown" as const) : inspectWatchdog(watchdogDevice, run),
     guestFacts(inspector, options.guests ?? [], places),
   ]);

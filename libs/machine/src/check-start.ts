@@ -2,10 +2,17 @@
  * Checks whether this machine could start a resource, without starting it: an OCF agent answers
  * `validate-all`, and systemd describes the unit.
  */
-import { SECRET_MASK, installCommand, maskValue, parameterSecrets } from "@quorate/core";
+import {
+  SECRET_MASK,
+  installCommand,
+  maskValue,
+  parameterSecrets,
+  secretReferences,
+} from "@quorate/core";
 import { OCF_EXIT, agentErrorText, missingProgram, printable, unitOf } from "@quorate/ocf";
 import { type Prerequisite, type Fact, absentPrerequisite, pathsIn } from "@quorate/health";
 import type { RunResult } from "@quorate/runtime";
+import { readNamedSecret, secretDirectories } from "@quorate/runtime/input";
 import { type AgentCall, type MetaData, type Validate, agentValidator } from "./agent-validator.ts";
 import { AGENT_FILE, type AgentPlaces, isExecutable } from "./agents.ts";
 import { unitFault } from "./check-unit-start.ts";
@@ -33,18 +40,50 @@ const DETAIL_LENGTH_MAX = 300;
 const SECRET_LENGTH_MIN = 3;
 const PASSED: Outcome = { outcome: "passed", detail: "", remedy: null, isFatal: false };
 
+interface StartOptions {
+  readonly places: AgentPlaces;
+  readonly atMs: number;
+  readonly resolvesSecrets?: boolean;
+}
+
 export async function startFacts(
   inspector: Inspector,
   needs: readonly StartNeed[],
-  { places, atMs }: { readonly places: AgentPlaces; readonly atMs: number },
+  { places, atMs, resolvesSecrets = true }: StartOptions,
 ): Promise<readonly Fact<"starts">[]> {
   const validate = agentValidator(inspector, places, VALIDATE_MS_MAX);
   const findPool = poolFinder(inspector, places);
-  return inspector.each(needs, async (need) => {
-    const check =
-      need.standard === "ocf" ? checkOcf(validate, findPool, need) : checkUnit(inspector, need);
-    return { resource: need.resource, atMs, ...(await check) };
-  });
+  const check = async (need: StartNeed): Promise<Outcome> => {
+    if (need.standard !== "ocf") return checkUnit(inspector, need);
+    const resolved = resolvesSecrets ? await withSecrets(need, places) : need;
+    return "outcome" in resolved ? resolved : checkOcf(validate, findPool, resolved);
+  };
+  return inspector.each(needs, async (need) => ({
+    resource: need.resource,
+    atMs,
+    ...(await check(need)),
+  }));
+}
+
+/** Returns the need with the values of its secrets, or the failure if one cannot be read. */
+async function withSecrets(need: StartNeed, { data }: AgentPlaces): Promise<StartNeed | Outcome> {
+  const parameters = { ...need.parameters };
+  const values: string[] = [];
+  const agent = { class: need.standard, provider: need.provider, type: need.type };
+  for (const { parameter, name } of secretReferences({ agent, parameters })) {
+    const secret = await readNamedSecret(name, secretDirectories(data));
+    if (!secret.ok) {
+      return secret.isMissing
+        ? failed(
+            `${parameter} needs the secret ${name}, which is missing`,
+            `quorate secret set ${name}`,
+          )
+        : failed(`${parameter} needs the secret ${name}, which is unusable`, secret.why);
+    }
+    parameters[parameter] = secret.value;
+    values.push(secret.value);
+  }
+  return { ...need, parameters, secrets: () => [...values, ...(need.secrets?.() ?? [])] };
 }
 
 async function checkUnit(inspector: Inspector, need: StartNeed): Promise<Outcome> {

@@ -6,6 +6,7 @@ export {
   LOCAL_SECRETS_DIRECTORY,
   type SecretReading,
   readNamedSecret,
+  readResourceSecrets,
   secretDirectories,
   sharedSecretsDirectory,
 } from "./files/secret-files.ts";

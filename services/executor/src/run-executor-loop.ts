@@ -19,7 +19,7 @@ import type { AgentRunner } from "./agents/agent-run.ts";
 
 export interface HostParts extends Pick<
   ExecutorPorts,
-  "report" | "result" | "repeatEnd" | "progress" | "watches"
+  "report" | "result" | "repeatEnd" | "progress" | "watches" | "secrets"
 > {
   readonly core: ExecutorCore;
   readonly store: Pick<Store, "write">;

@@ -25,6 +25,7 @@ import {
   serviceAddress,
   systemTimers,
 } from "@quorate/runtime";
+import { readNamedSecret, secretDirectories } from "@quorate/runtime/input";
 import {
   ExecutorServiceService,
   decodeExecutorRequest,
@@ -177,6 +178,7 @@ async function startExecutor({
     timers: systemTimers(clock),
     onDoubt: () => host.loop.doubtDisk(),
   });
+  const secretPlaces = secretDirectories(config.paths.data);
   const host: ExecutorHost = hostExecutor({
     core,
     store,
@@ -184,6 +186,7 @@ async function startExecutor({
     log,
     run: runners,
     watches,
+    secrets: { read: (name, onRead) => void readNamedSecret(name, secretPlaces).then(onRead) },
     result: (result) => {
       service.publish(result);
       if (result.operation.intervalMs > 0) void probeDisk();

@@ -33,6 +33,7 @@ import { newUnitWarnings, unitWarnings } from "../unit-warnings.ts";
 import { type ValidationOptions, hasExclusiveNodes, refusals } from "../validate-parameters.ts";
 import { type CheckEnvironment, checkCib } from "./check-cib.ts";
 import { fenceDeviceWarnings } from "./fence-device-warnings.ts";
+import { secretWarnings } from "./secret-warnings.ts";
 
 export interface ReviewedChange extends ValidationOptions, Partial<NodeEvidence> {
   readonly before: XmlElement;
@@ -165,7 +166,10 @@ export async function introducedIssues(
     ...bootIssues(change, isLive ? deviceReports : []).map(({ isMistake, ...one }) =>
       isMistake ? asMistake(one) : one,
     ),
-    ...(await fenceDeviceWarnings(environment, change)),
+    ...fenceDeviceWarnings(change),
+    ...(await secretWarnings(environment, change)).map(({ isNew, ...one }) =>
+      isNew === true && interruptsService(one, change, environment) ? asMistake(one) : one,
+    ),
     ...(await programWarnings(environment, after, ofMachine, { mayWrite })).map(asUncertain),
     ...(await unitWarnings(environment, after, ofMachine)),
     ...(await newUnitWarnings(environment, before, ofMachine)),

@@ -3,7 +3,7 @@
  * values and missing parameters. All findings are only warnings, because existing scripts may load
  * configurations with such mistakes and must keep working.
  */
-import { type Issue, maskValue } from "@quorate/core";
+import { type Issue, maskValue, referredSecret } from "@quorate/core";
 import { similarName } from "../similar-name.ts";
 import type { XmlElement } from "../types.ts";
 import {
@@ -145,7 +145,7 @@ function parameterWarnings(
     if (!isKnown && !unknown.has(name)) unknown.set(name, pair);
     const parameter = parameters.find((one) => one.name === name);
     const value = attribute(pair, "value") ?? "";
-    if (parameter === undefined) continue;
+    if (parameter === undefined || referredSecret(value) !== null) continue;
     const isBlank = isNeeded(parameter) && attribute(pair, "value")?.trim() === "";
     const expected = isBlank ? "a value" : expectedValue(parameter, value);
     if (expected === null) continue;

@@ -64,27 +64,42 @@ export function findSecretUses(root: XmlElement, privateOf: PrivateParameters): 
   }
 
   const parameters = new Map<string, readonly XmlElement[]>();
+  for (const { resource, definition, pairs } of parameterOwners(configuration, resolve)) {
+    const names = privateOf(definition);
+    for (const { name, holder } of pairs)
+      if (names === "unknown" || names.has(name)) mark(holder, { isPrivate: true });
+    const holders = pairs.map(({ holder }) => holder);
+    parameters.set(attribute(resource, "id") ?? "", holders);
+  }
+  return { contexts, parameters };
+}
+
+export interface ParameterOwner {
+  /** A primitive or a template. */
+  readonly resource: XmlElement;
+  /** The element that names the agent. */
+  readonly definition: XmlElement;
+  /** Its own parameters, and those that it inherits. */
+  readonly pairs: readonly Pair[];
+}
+
+export function parameterOwners(
+  configuration: XmlElement,
+  resolve: ResolveReference,
+): readonly ParameterOwner[] {
   const resources = children(configuration, "resources").flatMap((section) => section.children);
   const templates = new Map(
     resources.filter(({ name }) => name === "template").map((one) => [attribute(one, "id"), one]),
   );
-  const visit = (element: XmlElement, inherited: readonly Pair[]): void => {
+  const visit = (element: XmlElement, inherited: readonly Pair[]): readonly ParameterOwner[] => {
     const own = [...inherited, ...parametersOf(element, resolve)];
-    if (CONTAINERS.has(element.name)) {
-      for (const inner of element.children) visit(inner, own);
-      return;
-    }
-    if (element.name !== "primitive" && element.name !== "template") return;
+    if (CONTAINERS.has(element.name)) return element.children.flatMap((inner) => visit(inner, own));
+    if (element.name !== "primitive" && element.name !== "template") return [];
     const template = templates.get(attribute(element, "template"));
     const pairs = template === undefined ? own : [...own, ...parametersOf(template, resolve)];
-    const names = privateOf(template ?? element);
-    for (const { name, holder } of pairs)
-      if (names === "unknown" || names.has(name)) mark(holder, { isPrivate: true });
-    const holders = pairs.map(({ holder }) => holder);
-    parameters.set(attribute(element, "id") ?? "", holders);
+    return [{ resource: element, definition: template ?? element, pairs }];
   };
-  for (const resource of resources) visit(resource, []);
-  return { contexts, parameters };
+  return resources.flatMap((resource) => visit(resource, []));
 }
 
 /** Returns the parameters of a resource and of its operations, ignoring rules. */

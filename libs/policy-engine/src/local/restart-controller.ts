@@ -25,6 +25,7 @@ import {
 } from "@quorate/replica";
 import { type ActionId, type Graph, Walk, type WalkEffect } from "@quorate/transition";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
+import { withSecretMark } from "../io/secret-mark.ts";
 import type { EngineEffect } from "../io/engine-io.ts";
 import { withUsersStoppedFirst } from "../planning/graph/user-orderings.ts";
 import { withNodeOutOfReach } from "../snapshot/facts.ts";
@@ -174,7 +175,8 @@ export class RestartController {
     this.#sendAtMs.set(action.id, nowMs + RESEND_MS);
     const { node, state, emit } = this.#options;
     const meta = action.task === "start" ? { ...action.meta, ...WITHOUT_QUORUM } : action.meta;
-    const operation = withHeldDisk(operationOf({ ...action, meta }, this.#key), state()!, node);
+    const marked = withSecretMark({ ...action, meta }, state()!.featureLevel);
+    const operation = withHeldDisk(operationOf(marked, this.#key), state()!, node);
     emit({ kind: "restartLocal", operation });
     this.#follow(hasDelayedFirstRun(action) ? walk.succeeded(action.id) : [], nowMs);
   }

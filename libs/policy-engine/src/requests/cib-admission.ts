@@ -15,15 +15,16 @@ import {
   parseXml,
   pauseToleranceErrors,
   replacesDocument,
+  secretErrors,
   timeZoneErrors,
 } from "@quorate/cib";
-import type { Issue, Result } from "@quorate/core";
+import { FEATURE_LEVEL, type Issue, type Result } from "@quorate/core";
 import { fencingErrors } from "@quorate/fencing-gateway";
 import { type Replica, addedNodeErrors, nodeState } from "@quorate/replica";
 import { watchdogErrors } from "@quorate/watchdog";
 import { asReadNow, configurationText } from "./full-cib-replacement.ts";
 
-type State = Pick<Replica, "cib">;
+type State = Pick<Replica, "cib"> & Partial<Pick<Replica, "featureLevel">>;
 
 export interface AdmittedOperation {
   readonly operation: CibOperation;
@@ -86,13 +87,17 @@ export function addedProblems(state: State, changed: Cib): readonly string[] {
   return [...problems.filter((line) => !existing.has(line)), ...nodeErrors];
 }
 
-function problemsOf({ root }: Cib, { cib }: State): readonly string[] {
+function problemsOf(
+  { root }: Cib,
+  { cib, featureLevel = FEATURE_LEVEL }: State,
+): readonly string[] {
   return [
     ...liveErrors(root),
     ...watchdogErrors(root, cib.root),
     ...fencingErrors(root),
     ...pauseToleranceErrors(root),
     ...timeZoneErrors(root),
+    ...secretErrors(root, featureLevel),
     ...(attribute(root, "validate-with") === PACEMAKER_3_SCHEMA ? [RELABELLED] : []),
   ].map(lineOf);
 }

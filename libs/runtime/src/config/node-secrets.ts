@@ -1,6 +1,9 @@
 /** Collects every secret that a node's configuration names, so that output can be redacted. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { parameterSecrets } from "@quorate/core";
 import { readBytesSync } from "../files/read-bytes.ts";
+import { secretDirectories } from "../files/secret-files.ts";
 import { readAgentEnvironment } from "../agents/agent-environment.ts";
 import type { QuorateConfig } from "./config-schema.ts";
 import { isSecret, namedFiles } from "./referenced-files.ts";
@@ -21,6 +24,7 @@ export function secretsOfNode(config: QuorateConfig): readonly string[] {
   const addresses = config.notifier.sinks.flatMap((sink) => ("url" in sink ? [sink.url] : []));
   const found = [
     ...files.flatMap(({ file }) => textOf(file)),
+    ...secretDirectories(config.paths.data).flatMap(namedSecretsIn),
     ...parameterSecrets(variables, (name) => ({ isPrivate: /_proxy$/i.test(name) })),
     ...config.notifier.sinks.flatMap(settingSecrets),
     // The path of a webhook URL often contains its token.
@@ -36,6 +40,16 @@ function settingSecrets(sink: object): readonly string[] {
     const texts = Object.entries(value).filter(([, text]) => typeof text === "string");
     return parameterSecrets(Object.fromEntries(texts), () => ({ isWebhook: true }));
   });
+}
+
+/** An agent, or its service, may have written the value of a `secret:NAME` to the journal. */
+function namedSecretsIn(directory: string): readonly string[] {
+  try {
+    const texts = readdirSync(directory).flatMap((name) => textOf(join(directory, name)));
+    return texts.map((text) => text.split(/\r?\n/)[0]!);
+  } catch {
+    return [];
+  }
 }
 
 function textOf(file: string): readonly string[] {

@@ -4,13 +4,14 @@
  */
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
-import { isValidSecretName } from "@quorate/core";
+import { isValidSecretName, secretReferences } from "@quorate/core";
 import { readBytes } from "./read-bytes.ts";
 
 /** Holds the secrets that an administrator has written on this node. */
 export const LOCAL_SECRETS_DIRECTORY = "/etc/quorate/secrets";
 
 const FOR_OTHERS = 0o077;
+const READ_MS_MAX = 10_000;
 
 /** `why` never contains a part of the file. `isMissing` is true if no directory has the name. */
 export type SecretReading =
@@ -36,10 +37,35 @@ export function secretDirectories(data: string): readonly string[] {
 }
 
 /** Reads a secret from the first of `directories` that has it. Never rejects. */
-export async function readNamedSecret(
+export function readNamedSecret(
   name: string,
   directories: readonly string[],
 ): Promise<SecretReading> {
+  const { promise, resolve } = Promise.withResolvers<SecretReading>();
+  const timer = setTimeout(resolve, READ_MS_MAX, unusable(`reading the secret ${name} timed out`));
+  void search(name, directories).then(resolve);
+  return promise.finally(() => clearTimeout(timer));
+}
+
+/**
+ * Returns the values of a resource's references, by parameter. `faults` has a text for each one
+ * that cannot be read.
+ */
+export async function readResourceSecrets(
+  call: Parameters<typeof secretReferences>[0],
+  directories: readonly string[],
+): Promise<{ readonly values: Record<string, string>; readonly faults: readonly string[] }> {
+  const values: Record<string, string> = {};
+  const faults: string[] = [];
+  for (const { parameter, name } of secretReferences(call)) {
+    const reading = await readNamedSecret(name, directories);
+    if (reading.ok) values[parameter] = reading.value;
+    else faults.push(`${parameter}: ${reading.why}`);
+  }
+  return { values, faults };
+}
+
+async function search(name: string, directories: readonly string[]): Promise<SecretReading> {
   if (!isValidSecretName(name)) return unusable("secret: must be followed by a plain file name");
   for (const directory of directories) {
     const file = join(directory, name);

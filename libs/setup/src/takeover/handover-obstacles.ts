@@ -8,6 +8,7 @@ import {
   configuredWait,
   descendants,
   equalElements,
+  secretUses,
   withPacemaker3Defaults,
 } from "@quorate/cib";
 import {
@@ -49,6 +50,10 @@ export function takeoverObstacles(cib: Cib): readonly Obstacle[] {
     const text = `${attribute(pair, "id") ?? ""} is a CIB secret, which Quorate cannot read`;
     found.push({ text, remedy: "move it into the CIB: cibsecret unstash RESOURCE PARAMETER" });
   }
+  for (const { resource, parameter } of secretUses(cib.root)) {
+    const text = `${parameter} of ${attribute(resource, "id")} begins with secret:, which Quorate takes for a reference`;
+    found.push({ text, remedy: "change that value" });
+  }
   return found;
 }
 
@@ -64,6 +69,10 @@ export function undoObstacles(cib: Cib, major: number): readonly Obstacle[] {
       const text = `${id} reads a parameter from a secret file, which Pacemaker cannot do`;
       found.push({ text, remedy: "write the value into the CIB" });
     }
+  }
+  for (const { resource, parameter } of secretUses(cib.root)) {
+    const text = `${attribute(resource, "id")} reads ${parameter} from a secret, which Pacemaker cannot do`;
+    found.push({ text, remedy: "write the value into the CIB" });
   }
   const converted = withPacemaker3Defaults(cib.root);
   const isSame = ["resources", "rsc_defaults"].every((name) =>

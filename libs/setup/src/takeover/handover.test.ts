@@ -130,6 +130,7 @@ const DOUBLE_CLONE = `<clone id="c">${primitive("ocf:heartbeat:Dummy")}
 test.each<[string, RegExp]>([
   [primitive("stonith:apc-pdu-snmp"), /only Quorate has/],
   [primitive("stonith:fence_ipmilan", "passwd=secret:bmc"), /secret file/],
+  [primitive("ocf:heartbeat:mysql", "test_passwd=secret:db"), /reads test_passwd from a secret/],
   [DOUBLE_CLONE, /Pacemaker 3 would read a clone/],
 ])(
   "an undo is refused if Pacemaker 3 would not run the resource as it is (%#)",

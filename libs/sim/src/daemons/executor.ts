@@ -85,6 +85,15 @@ export function startExecutor({
       },
     },
     agents: agentsOf({ node, world, process, losesInput }),
+    secrets: {
+      read(name, onRead) {
+        const value = disk.secrets.get(name);
+        const why = `this node has no secret ${name}`;
+        process.after(1, () =>
+          onRead(value === undefined ? { ok: false, why } : { ok: true, value }),
+        );
+      },
+    },
     ...(world.watches === false
       ? {}
       : { watches: simulateWatches(node.agents, process, prng, world.watches === true) }),
@@ -114,7 +123,10 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
   const { agents } = node;
   return {
     run(request, { onSpawned, onEnded }) {
-      const { callId, session, operation } = request;
+      const { callId, session, secrets } = request;
+      const parameters = { ...request.operation.parameters, ...secrets };
+      const operation =
+        secrets === undefined ? request.operation : { ...request.operation, parameters };
       world.checker.spawned(node, request);
       world.tolerance.spawned(node, operation);
       if (world.timesOut(node.name, operation)) {

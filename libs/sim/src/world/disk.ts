@@ -23,6 +23,8 @@ export class NodeDisk {
   /** The policy-engine's store. Replaced when the administrator discards it. */
   log: RecordDisk;
   readonly executor: Map<string, string> = new Map();
+  /** The files that `secret:NAME` stands for, by name. */
+  readonly secrets: Map<string, string> = new Map();
   /** The cluster's addresses, as the policy engine last wrote them. */
   networkFile: string | null = null;
   fencing: StoredFencing = { authority: null, ledger: [] };
@@ -49,6 +51,7 @@ export class NodeDisk {
   copy(isNoticed: boolean): NodeDisk {
     const copy = new NodeDisk(this.log.copy(isNoticed));
     for (const [key, value] of this.executor) copy.executor.set(key, value);
+    for (const [name, value] of this.secrets) copy.secrets.set(name, value);
     copy.fencing = this.fencing;
     return copy;
   }

@@ -70,14 +70,15 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
   const hidePrivateValues = createPrivateValueHider();
   const reportReloadSupport = createReloadReporter();
   return (request) => {
-    const { operation, active } = request;
+    const { operation, active, secrets = {} } = request;
+    const parameters = { ...operation.parameters, ...secrets };
     const { provider, type } = operation.agent;
     const command = findAgent(directories, agentCandidates(operation.agent));
     if (command === null)
       return notInstalled(`agent ocf:${provider ?? "heartbeat"}:${type}`, { operation, active });
     const env = {
       ...withAgentEnvironment(
-        operationEnvironment(operation, host),
+        operationEnvironment({ ...operation, parameters }, host),
         readAgentEnvironment(environment),
       ),
       ...tools(),
@@ -101,7 +102,7 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
       const limits = { timeoutMs: limitMs, outputLimit: META_DATA_BYTES_MAX };
       return (start ?? runProcess)({ ...plain, args: [call.task], ...limits }).result;
     };
-    const output = { command, parameters: operation.parameters, askMetaData };
+    const output = { command, parameters, secretNames: Object.keys(secrets), askMetaData };
     const agent = hidePrivateValues(spawnWithRetry(run, start), output);
     const question = { command, operation, askMetaData };
     return reportReloadSupport(processRun(agent, { operation, active }), question);

@@ -12,6 +12,8 @@ export interface AgentOutput {
   /** Path of the agent. */
   readonly command: string;
   readonly parameters: Readonly<Record<string, string>>;
+  /** The parameters that are private whatever the metadata says, because they name secrets. */
+  readonly secretNames?: readonly string[];
   /** Runs the agent's `meta-data` action. */
   readonly askMetaData: () => Promise<RunResult>;
 }
@@ -69,7 +71,10 @@ export function createPrivateValueHider(): HidePrivateValues {
   ): Promise<ReadonlySet<string>> {
     const isShown = (value: string): boolean =>
       value.length >= LENGTH_MIN && texts.some((text) => text.includes(value));
-    return Object.values(agent.parameters).some(isShown) ? privateNames(agent, succeeded) : NONE;
+    const isAnyShown = Object.values(agent.parameters).some(isShown);
+    const names = isAnyShown ? await privateNames(agent, succeeded) : NONE;
+    // Truncated output may begin with only the tail of a secret
+    return new Set([...names, ...(agent.secretNames ?? [])]);
   }
 
   async function hideInLateStderr(stderr: string, agent: AgentOutput): Promise<string> {

@@ -148,7 +148,10 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
       }));
       return {};
     }, log),
-    finishUpgrade: rpcHandler(finishUpgradeCall({ engine, requests, clock }), log),
+    finishUpgrade: rpcHandler(
+      finishUpgradeCall({ engine, requests, clock, data: config.paths.data }),
+      log,
+    ),
     raiseAlarm: rpcHandler(alarmCall({ cluster: config.cluster, requests, clock }), log),
     ...decisionCalls({
       callerOf,

@@ -16,7 +16,7 @@ import {
   readVersion,
   replaceOperation,
 } from "@quorate/cib";
-import { QuorateError, type Result, err, ok } from "@quorate/core";
+import { FEATURE_LEVEL, QuorateError, type Result, err, ok } from "@quorate/core";
 import {
   addedProblems,
   admitCibOperation,
@@ -34,6 +34,8 @@ import {
 } from "@quorate/replica";
 
 export interface PatchJob {
+  /** Default: that of this release. */
+  readonly featureLevel?: number;
   readonly operation: CibOperation;
   readonly caller: Caller;
   /** True for a replacement that keeps the protected properties which it lacks. */
@@ -64,7 +66,7 @@ const DESCRIBED_ENTRIES_MAX = 500;
  * @throws QuorateError if the caller lacks a right, or this release cannot run the result
  */
 export function patchOfOperation(cib: Cib, job: PatchJob): AuthorizedChange | null {
-  const { caller, privateNames } = job;
+  const { caller, privateNames, featureLevel = FEATURE_LEVEL } = job;
   const allowed = admitChange({
     cib,
     operation: asReadNow(job.operation, cib),
@@ -73,7 +75,7 @@ export function patchOfOperation(cib: Cib, job: PatchJob): AuthorizedChange | nu
   });
   if (!allowed.ok) throw new QuorateError(allowed.error.code, allowed.error.message);
   if (allowed.value === null) return null;
-  const admitted = admitCibOperation({ cib }, allowed.value);
+  const admitted = admitCibOperation({ cib, featureLevel }, allowed.value);
   if (!admitted.ok) throw new QuorateError("QUORATE_CIB_INVALID", admitted.error.join("\n"));
   const { operation, result } = admitted.value;
   const applied = result === null ? applyOperation(cib, operation) : ok(result);

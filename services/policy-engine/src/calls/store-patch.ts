@@ -34,7 +34,7 @@ import {
 import { type Requests, refusalError } from "./submit-to-log.ts";
 
 export interface CheckContext {
-  readonly replica: Pick<Replica, "cib">;
+  readonly replica: Pick<Replica, "cib" | "featureLevel">;
   readonly caller: Caller;
   readonly agentSecrets: AgentSecrets;
   /** Makes the checks that would hold up the policy loop. */
@@ -113,14 +113,20 @@ export function isSlowToCheck(cib: Cib, operation: CibOperation, caller: Caller)
 export async function authorizeChange(
   cib: Cib,
   operation: CibOperation,
-  { caller, agentSecrets, reviewer, keepsProperties = false }: CheckContext,
+  {
+    replica: { featureLevel },
+    caller,
+    agentSecrets,
+    reviewer,
+    keepsProperties = false,
+  }: CheckContext,
 ): Promise<AuthorizedChange | null> {
   requireLoadableSize(operation.xml);
   const namesOf = isRestricted(cib, caller) ? await agentSecrets(cib.root) : null;
   const privateNames = new Map(
     namesOf && resourcesOf(cib.root).map((one) => [agentName(one), namesOf(one)] as const),
   );
-  const job = { operation, caller, privateNames, keepsProperties };
+  const job = { operation, caller, privateNames, keepsProperties, featureLevel };
   return isSlowToCheck(cib, operation, caller)
     ? reviewer.run("patch", cib, job)
     : patchOfOperation(cib, job);

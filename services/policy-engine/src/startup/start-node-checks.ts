@@ -1,5 +1,5 @@
 /** Connects the node check to this machine's programs, to its timer and to the log. */
-import { reasonOf } from "@quorate/core";
+import { SHARED_ITEMS_LEVEL, reasonOf } from "@quorate/core";
 import { checkNode } from "@quorate/machine";
 import {
   type BackgroundTasks,
@@ -33,7 +33,9 @@ export function startNodeChecks(
     async check(work) {
       const starter = createProcessStarter(log);
       try {
-        return await checkNode({ ...work, node, version, paths, watchdogDevice, run: starter.run });
+        const resolvesSecrets = engine.replica.featureLevel >= SHARED_ITEMS_LEVEL;
+        const machine = { node, version, paths, watchdogDevice, resolvesSecrets };
+        return await checkNode({ ...work, ...machine, run: starter.run });
       } finally {
         starter.close();
       }

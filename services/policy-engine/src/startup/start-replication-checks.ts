@@ -1,6 +1,6 @@
 /** Connects the replication check to this machine's programs and to the other nodes (ADR 0047). */
 import { type XmlElement, configurationOf } from "@quorate/cib";
-import type { NodeName } from "@quorate/core";
+import { type NodeName, SHARED_ITEMS_LEVEL } from "@quorate/core";
 import { type Copy, type CopyReading, runningCopies } from "@quorate/health";
 import { readCopies } from "@quorate/machine";
 import {
@@ -10,6 +10,7 @@ import {
   createReplicationCheck,
 } from "@quorate/policy-engine";
 import { createProcessStarter, systemTimers } from "@quorate/runtime";
+import { readResourceSecrets, secretDirectories } from "@quorate/runtime/input";
 import { startCalls } from "@quorate/scheduler";
 import { sharedRun } from "../analysis/shared-run.ts";
 import type { NodeQueries } from "../bus/node-queries.ts";
@@ -22,7 +23,7 @@ const EXEMPT: CopyReading = {
 
 /** Reads this node's copies. The parameters come from its own replica, never from the caller. */
 export function createCopyReader(
-  { config: { node }, clock, log, shutdown }: StartOptions,
+  { config: { node, paths }, clock, log, shutdown }: StartOptions,
   engine: Pick<Engine, "replica">,
 ): () => Promise<CopyReadings> {
   const known = new WeakMap<XmlElement, ReturnType<typeof startCalls>>();
@@ -33,12 +34,18 @@ export function createCopyReader(
     const configuration = configurationOf(cib.root);
     if (!known.has(configuration)) known.set(configuration, startCalls(cib, clock.wallMs(), node));
     const calls = known.get(configuration)!;
+    const isLiteral = engine.replica.featureLevel < SHARED_ITEMS_LEVEL;
+    const directories = isLiteral ? [] : secretDirectories(paths.data);
     const running = runningCopies(cib, [node]);
     const exempt = running.filter(({ primitive }) => !calls.has(primitive));
-    const copies = running.flatMap((copy) => {
-      const call = calls.get(copy.primitive);
-      return call === undefined ? [] : { ...copy, parameters: call.parameters };
-    });
+    const copies = [];
+    for (const copy of running.filter(({ primitive }) => calls.has(primitive))) {
+      const { parameters } = calls.get(copy.primitive)!;
+      const agent = { class: "ocf", provider: null, type: copy.agent };
+      // Without the secret the login fails, which the reading says
+      const { values } = await readResourceSecrets({ agent, parameters }, directories);
+      copies.push({ ...copy, parameters: { ...parameters, ...values } });
+    }
     starter ??= createProcessStarter(log);
     return {
       ...Object.fromEntries(exempt.map(({ primitive }) => [primitive, EXEMPT])),

@@ -40,6 +40,7 @@ import {
 } from "@quorate/replica";
 import type { Action, Graph } from "@quorate/transition";
 import { type OperationAction, isOperation, operationOf } from "../../io/action-to-operation.ts";
+import { withSecretMark } from "../../io/secret-mark.ts";
 
 export function withOperationMarks(graph: Graph, replica: Replica): Graph {
   const known = lastKnownCib(replica);
@@ -53,7 +54,7 @@ export function withOperationMarks(graph: Graph, replica: Replica): Graph {
       ? underHeldDefinition(marked, replica, known)
       : marked;
   });
-  return { ...graph, actions };
+  return { ...graph, actions: actions.map((one) => withSecretMark(one, replica.featureLevel)) };
 }
 
 /**

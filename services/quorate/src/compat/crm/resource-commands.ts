@@ -188,7 +188,5 @@ export const RESOURCE_COMMANDS: Readonly<Record<string, Subcommand>> = {
   utilization: attributes("-z"),
   trace: refused("agent tracing is not supported; agent output is in the executor's log"),
   untrace: refused("agent tracing is not supported; agent output is in the executor's log"),
-  secret: refused(
-    "keep the password in a file, and name that file in the agent's `..._script` parameter",
-  ),
+  secret: refused("use `quorate secret set NAME`, and give the parameter the value secret:NAME"),
 };

@@ -4,7 +4,7 @@
  */
 export const MISSING_TOOLS: Readonly<Record<string, string>> = {
   attrd_updater: "it is a separate program: deploy/ocf/tools/attrd_updater",
-  cibsecret: "CIB secrets are not supported: store the value in the CIB with crm_resource -p",
+  cibsecret: "use `quorate secret set NAME`, and give the parameter the value secret:NAME",
   crm_error: "docs/reference/errors.md explains the exit codes",
   crm_master: "it is a separate program: deploy/ocf/tools/crm_master",
   crm_report: "quorate report writes one archive of the log, the events and the configuration",

@@ -1,0 +1,49 @@
+import { expect, test } from "vitest";
+import { HOLDER_META } from "./marks.ts";
+import { outcomeWithoutAgent, outcomeWithoutSecret } from "./missing-secrets.ts";
+
+/** `what` is a task, "probe" or "recurring", and then "holder" if the ledger has one. */
+function call(what: string, states: readonly string[] = []) {
+  const [name, holder] = what.split(" ");
+  const operation = {
+    task: name === "probe" || name === "recurring" ? "monitor" : name,
+    intervalMs: name === "recurring" ? 10_000 : 0,
+    targetRc: name === "probe" ? 7 : 0,
+    meta: holder === undefined ? {} : { [HOLDER_META]: "true" },
+  };
+  return { operation, held: states.map((state) => ({ state })), why: "no secret db" };
+}
+
+test.each([
+  { what: "start", want: 192 },
+  { what: "start holder", want: 1 },
+  { what: "migrate_from", want: 1 },
+  { what: "reload-agent", held: ["found"], want: 1 },
+  { what: "stop", held: ["rejected"], want: 0 },
+  { what: "stop", held: ["possible", "rejected"], want: "the agent runs" },
+  { what: "stop", want: "the agent runs" },
+  { what: "probe", held: ["rejected"], want: "the agent runs" },
+  { what: "promote", held: ["found"], want: "the agent runs" },
+])("$what with $held: $want", ({ what, held, want }) => {
+  expect(outcomeWithoutAgent(call(what, held))?.rc ?? "the agent runs").toBe(want);
+});
+
+test.each([
+  { what: "probe", rc: 7, want: 7 },
+  { what: "probe", rc: 0, want: 0 },
+  { what: "probe", rc: 6, want: 5 },
+  { what: "probe", rc: 1, want: 1 },
+  { what: "probe holder", rc: 8, want: 8 },
+  { what: "probe holder", rc: 7, want: 5 },
+  { what: "probe holder", held: ["found"], rc: 7, want: 7 },
+  { what: "probe holder", held: ["found"], rc: 1, want: 5 },
+  { what: "recurring", rc: 7, want: 7 },
+  { what: "recurring", rc: 6, want: 5 },
+  { what: "stop", rc: 0, want: 0 },
+  { what: "stop", rc: 6, want: 201 },
+  { what: "stop", status: "timeout", rc: 1, want: 201 },
+])("$what with $held exits with $rc: $want", ({ what, held, status = "done", rc, want }) => {
+  const outcome = outcomeWithoutSecret(call(what, held), { status, rc, exitReason: "denied" });
+  expect(outcome).toMatchObject({ status: "done", rc: want });
+  if (rc !== want) expect(outcome.exitReason).toBe("no secret db; denied");
+});

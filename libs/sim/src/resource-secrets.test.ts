@@ -1,0 +1,272 @@
+/** Tests `secret:NAME` in a resource's parameters, while the secret is missing or changes. */
+import { serializeXml } from "@quorate/cib";
+import { admitCibOperation } from "@quorate/policy-engine";
+import { describe, expect, test } from "vitest";
+import { conditionsOn } from "./checks/conditions.ts";
+import { pairs, prefer, primitive, promotable } from "./directed/scripted-cib.ts";
+import { ScriptedSite } from "./directed/scripted-site.ts";
+
+const MINUTE_MS = 60_000;
+const [OLD, NEW] = ["old-4711-value", "new-0815-value"];
+
+const withPassword = (xml: string, password = "secret:db") =>
+  xml.replace("<operations>", `${pairs("instance_attributes", "login", { password })}$&`);
+const setPassword = (site, password) =>
+  site.modify("resources", pairs("instance_attributes", "login", { password }));
+
+function setSecret(site, value, names = ["n1", "n2", "n3"]) {
+  for (const { disk } of site.nodes.filter(({ name }) => names.includes(name))) {
+    if (value === null) disk.secrets.delete("db");
+    else disk.secrets.set("db", value);
+  }
+}
+
+/** db prefers n1, then n2. The nodes in `having` have the secret. */
+function cluster({ having = undefined, resources = withPassword(primitive("db")), ...rest } = {}) {
+  const constraints = resources.includes("<clone")
+    ? ""
+    : prefer("db", "n1", 50) + prefer("db", "n2", 20);
+  const site = new ScriptedSite({ resources, constraints, ...rest });
+  setSecret(site, OLD, having);
+  return site;
+}
+
+function running(options = {}) {
+  const site = cluster(options);
+  site.need("db", () => site.on("db").length > 0);
+  site.run(15_000);
+  site.calls.length = 0;
+  return site;
+}
+
+/** The distinct calls of the agent on a node, with the password that each got. */
+const calls = (site, node = "n1") => [
+  ...new Set(
+    site.calls
+      .filter((call) => call.node === node && call.resource === "db")
+      .map(({ task, parameters }) => `${task} ${parameters.password}`),
+  ),
+];
+const stored = (site, node = "n1") => [...site.node(node).disk.executor.values()].join();
+const summaries = (site) =>
+  conditionsOn(site.dc)
+    .map(({ summary }) => summary)
+    .join("\n");
+
+function restartExecutor(site, change = () => {}) {
+  site.node("n1").services.kill("executor");
+  change();
+  site.node("n1").services.start("executor");
+}
+
+describe("a secret that changes or is deleted while the resource runs", () => {
+  test.each([NEW, null])("restarts nothing, and the stop has the start's value: %s", (value) => {
+    const site = running();
+    setSecret(site, value);
+    site.run(MINUTE_MS);
+    restartExecutor(site);
+    site.run(MINUTE_MS);
+    site.cleanup("db");
+    site.run(MINUTE_MS);
+    expect([calls(site), site.changes(0)]).toEqual([[`monitor ${OLD}`], []]);
+    site.meta("db", { "target-role": "Stopped" });
+    site.run(10_000);
+    expect([calls(site), site.offs]).toEqual([[`monitor ${OLD}`, `stop ${OLD}`], []]);
+    expect(site.nodes.map(({ name }) => stored(site, name)).join()).not.toContain(OLD);
+  });
+
+  test("applies at the next start", () => {
+    const site = running();
+    setSecret(site, NEW);
+    site.node("n1").agents.lose("db");
+    site.run(MINUTE_MS);
+    expect(calls(site)).toEqual([
+      `monitor ${OLD}`,
+      `stop ${OLD}`,
+      `start ${NEW}`,
+      `monitor ${NEW}`,
+    ]);
+  });
+
+  test("does not reach a promotion, demotion or notification", () => {
+    const site = running({ resources: withPassword(promotable("db", { notify: true })) });
+    setSecret(site, NEW);
+    const [primary] = site.on("db", "promoted");
+    const other = site.nodes.find(({ name }) => name !== primary);
+    site.attribute(other.name, "master-db", "5000");
+    site.run(MINUTE_MS);
+    const tasks = new Set(site.calls.map(({ task }) => task));
+    expect(tasks).toEqual(new Set(["monitor", "notify", "demote", "promote"]));
+    expect(new Set(site.calls.map(({ parameters }) => parameters.password))).toEqual(
+      new Set([OLD]),
+    );
+  });
+
+  test("does not reach the stop under a former definition, or of a deleted resource", () => {
+    const site = running();
+    setSecret(site, null);
+    for (const { disk } of site.nodes) disk.secrets.set("other", NEW);
+    setPassword(site, "secret:other");
+    site.run(20_000);
+    for (const { disk } of site.nodes) disk.secrets.clear();
+    for (const [section, xml] of [
+      ["constraints", '<rsc_location id="l-db-n1"/>'],
+      ["constraints", '<rsc_location id="l-db-n2"/>'],
+      ["resources", '<primitive id="db"/>'],
+    ])
+      site.send({ kind: "cib", operation: { kind: "delete", section, xml, parentId: null } });
+    site.run(20_000);
+    const changes = calls(site).filter((call) => !call.startsWith("monitor"));
+    expect([changes, site.on("db")]).toEqual([[`stop ${OLD}`, `start ${NEW}`, `stop ${NEW}`], []]);
+  });
+
+  test("applies to a migration's target, but not to its source", () => {
+    const site = running({ resources: withPassword(primitive("db", { "allow-migrate": true })) });
+    setSecret(site, NEW);
+    site.modify("constraints", prefer("db", "n2", 5_000));
+    site.run(20_000);
+    expect(calls(site)).toEqual(expect.arrayContaining([`migrate_to ${OLD}`, `stop ${OLD}`]));
+    expect(calls(site, "n2").toSorted()).toEqual([`migrate_from ${NEW}`, `monitor ${NEW}`]);
+  });
+
+  test("does not reach a reload", () => {
+    const site = running({ world: { reload: { action: "reload", restartParameters: [] } } });
+    setSecret(site, NEW);
+    site.modify("resources", pairs("instance_attributes", "db-p", { size: 1 }));
+    site.run(20_000);
+    expect(calls(site).toSorted()).toEqual([`monitor ${OLD}`, `reload ${OLD}`]);
+  });
+
+  test("applies to a restart in place without quorum", () => {
+    const site = running({ nodes: 2 });
+    site.world.power.fail("bmc-n2", "login");
+    site.node("n2").powerOff();
+    site.run(MINUTE_MS);
+    setSecret(site, NEW);
+    site.node("n1").agents.lose("db");
+    site.run(MINUTE_MS);
+    expect(calls(site).slice(1, 3)).toEqual([`stop ${OLD}`, `start ${NEW}`]);
+  });
+});
+
+describe("a missing secret", () => {
+  test("moves the resource to a node that has it, without a start or stop of the agent", () => {
+    const site = cluster({ having: ["n2"] });
+    site.run(MINUTE_MS);
+    expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n2"], ["start db@n2"], []]);
+    expect(calls(site)).toEqual(["monitor secret:db"]);
+  });
+
+  test("is named, and needs no cleanup once it is set", () => {
+    const site = cluster({ having: [] });
+    site.exitCode = ({ task }) => (task === "stop" ? 1 : null);
+    site.run(3 * MINUTE_MS);
+    expect(summaries(site)).toContain("password: this node has no secret db");
+    setSecret(site, NEW);
+    site.run(3 * MINUTE_MS);
+    expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n1"], ["start db@n1"], []]);
+  });
+
+  test("is awaited for a moment by a start", () => {
+    const site = running();
+    site.meta("db", { "target-role": "Stopped" });
+    site.run(10_000);
+    setSecret(site, null);
+    site.meta("db", { "target-role": "Started" });
+    site.run(2_000);
+    setSecret(site, NEW);
+    site.run(1_000);
+    expect([site.on("db"), summaries(site)]).toEqual([["n1"], expect.not.stringContaining("db")]);
+  });
+
+  test("bans only its own node if the agent rejects the reference", () => {
+    const site = cluster({ having: ["n2"] });
+    site.exitCode = ({ parameters }) => (parameters.password === "secret:db" ? 6 : null);
+    site.run(MINUTE_MS);
+    expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n2"], ["start db@n2"], []]);
+  });
+
+  test("blocks a copy that was started by hand and cannot stop, and fences no node", () => {
+    const site = cluster({ having: ["n2"] });
+    site.node("n1").agents.active.add("db");
+    site.run(MINUTE_MS);
+    expect([site.on("db"), site.changes(0)]).toEqual([["n1"], []]);
+    site.exitCode = ({ task, parameters }) =>
+      task === "stop" && parameters.password !== OLD ? 1 : null;
+    site.modify("constraints", prefer("db", "n2", 5_000));
+    site.run(MINUTE_MS);
+    expect([site.on("db"), site.offs]).toEqual([["n1"], []]);
+    setSecret(site, OLD);
+    site.cleanup("db");
+    site.run(MINUTE_MS);
+    expect([site.on("db"), site.offs]).toEqual([["n2"], []]);
+  });
+
+  test.each([7, 1])(
+    "after a lost store, starts no second copy if the probe exits with %i",
+    (rc) => {
+      const site = running();
+      site.exitCode = ({ parameters }) => (parameters.password === "secret:db" ? rc : null);
+      restartExecutor(site, () => {
+        site.node("n1").disk.executor.clear();
+        setSecret(site, null, ["n1"]);
+      });
+      site.run(2 * MINUTE_MS);
+      expect(calls(site)).toEqual(["monitor secret:db"]);
+      setSecret(site, OLD);
+      site.run(2 * MINUTE_MS);
+      expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n1"], [], []]);
+      expect(calls(site).at(-1)).toBe(`monitor ${OLD}`);
+    },
+  );
+});
+
+test("the probe of a cleanup reads a value anew that has never worked", () => {
+  const site = cluster();
+  site.exitCode = ({ parameters }) => (parameters.password === OLD ? 1 : null);
+  site.run(MINUTE_MS);
+  expect(site.on("db")).toEqual([]);
+  setSecret(site, NEW);
+  site.cleanup("db");
+  site.run(MINUTE_MS);
+  expect([site.on("db"), site.offs]).toEqual([["n1"], []]);
+});
+
+test("a cleanup in maintenance replaces a literal value by a reference without a restart", () => {
+  const site = running({ resources: withPassword(primitive("db"), OLD) });
+  site.meta("db", { maintenance: true });
+  site.run(5_000);
+  setPassword(site, "secret:db");
+  site.run(5_000);
+  site.cleanup("db");
+  site.run(5_000);
+  site.meta("db", { maintenance: false });
+  site.run(MINUTE_MS);
+  expect([site.changes(0), calls(site)]).toEqual([[], [`monitor ${OLD}`]]);
+});
+
+test("the value is in one record of the executor, and not in the replicated state", () => {
+  const site = running();
+  const records = [...site.node("n1").disk.executor].filter(([, value]) => value.includes(OLD));
+  expect(records.map(([key]) => key)).toEqual(["secrets/db"]);
+  const { cib, notes } = site.dc.engine.replica;
+  const listed = (_key, value) =>
+    value instanceof Map || value instanceof Set ? [...value] : value;
+  const state = serializeXml(cib.root) + JSON.stringify(notes, listed);
+  expect([state.includes("secret:db"), state.includes(OLD)]).toEqual([true, false]);
+  setSecret(site, NEW);
+  site.node("n1").reboot();
+  site.run(MINUTE_MS);
+  expect(stored(site)).not.toContain(OLD);
+});
+
+test("below feature level 10 a value is literal, and a new reference is refused", () => {
+  const site = cluster({ world: { foundingLevel: 9 } });
+  site.run(MINUTE_MS);
+  expect(calls(site)).toEqual(["monitor secret:db", "start secret:db"]);
+  const xml = pairs("instance_attributes", "db-p", { token: "secret:api" });
+  const operation = { kind: "modify", section: "resources", xml, allowCreate: true };
+  expect(admitCibOperation(site.dc.engine.replica, operation).error).toEqual([
+    expect.stringContaining("token can name a secret only after: quorate upgrade finish"),
+  ]);
+});
