@@ -36,6 +36,7 @@ const SHARING_ENTRIES = {
   "fence-status": "services/fencing-gateway/src/status-main.ts",
   "module-thread": "services/notifier/src/programs/module-thread.ts",
   "direct-disk-process": "libs/runtime/src/machine/direct-disk-process.ts",
+  "file-process": "libs/runtime/src/shared-files/file-process.ts",
   "console-launch": "services/console/src/console-launch.ts",
   demo: "integration-tests/src/demo/start.ts",
   "demo-main": "integration-tests/src/demo/main.ts",

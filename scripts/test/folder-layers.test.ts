@@ -12,6 +12,7 @@ const SOURCE = join(import.meta.dirname, "../../libs/policy-engine/src");
 const LAYERS = [
   "io",
   "node-state",
+  "shared-files",
   "resource-state",
   "fence-state",
   "snapshot",

@@ -381,6 +381,12 @@ test("each call is allowed for the expected roles", () => {
     SessionService CloseSessions: observer operator administrator node
     DocumentService GetDocument: observer operator administrator node
     DocumentService PutDocument: administrator node
+    FileService PushFile: administrator node
+    FileService ShareFile: administrator node
+    FileService ListFiles: observer operator administrator node
+    FileService ReadFile: administrator node
+    FileService RestoreFile: administrator node
+    FileService ForgetFile: administrator node
     NotifyService ListRecipients: observer operator administrator node
     NotifyService TestRecipient: operator administrator node
     NotifyService ListDeadLetters: observer operator administrator node

@@ -116,6 +116,14 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     CloseSessions: "readCib",
   },
   "policy.v1.DocumentService": { GetDocument: "observe", PutDocument: "administer" },
+  "policy.v1.FileService": {
+    PushFile: "administer",
+    ShareFile: "administer",
+    ListFiles: "observe",
+    ReadFile: "administer",
+    RestoreFile: "administer",
+    ForgetFile: "administer",
+  },
   "policy.v1.NotifyService": {
     ListRecipients: "observe",
     TestRecipient: "operate",

@@ -13,6 +13,7 @@ import {
   CibServiceClient,
   DocumentServiceClient,
   DrillServiceClient,
+  FileServiceClient,
   EventServiceClient,
   HistoryServiceClient,
   InspectServiceClient,
@@ -65,6 +66,7 @@ import {
 } from "./call-limits.ts";
 import { type DocumentCalls, documentCalls } from "./document-calls.ts";
 import { type DrillCalls, drillCalls } from "./drill-calls.ts";
+import { type FileCalls, fileCalls } from "./file-calls.ts";
 import { type HistoryCalls, historyCalls } from "./history-calls.ts";
 import { type InspectCalls, inspectCalls } from "./inspect-calls.ts";
 import { type EventPage, type ListEventsRequest, listEvents } from "./list-events.ts";
@@ -163,6 +165,7 @@ export interface QuorateClient
     DrillCalls,
     SessionCalls,
     DocumentCalls,
+    FileCalls,
     HistoryCalls,
     InspectCalls,
     UserCalls,
@@ -344,6 +347,7 @@ export function connectClient(options: ClientOptions): QuorateClient {
     ...recoveryCalls(open(RecoveryServiceClient), limits),
     ...keyCalls(open(KeyServiceClient), limits),
     ...documentCalls(open(DocumentServiceClient), limits),
+    ...fileCalls(open(FileServiceClient), limits),
     ...historyCalls(open(HistoryServiceClient), limits),
     ...inspectCalls(inspect, limits),
     ...userCalls(open(UserServiceClient), limits),

@@ -1007,6 +1007,30 @@ export const OF_NODE = {
     detail: "{node}: the data disk has not completed a write for {age}{effect}",
     isSeenByPeers: true,
   },
+  "file-differs/changed": {
+    summary: "{node} has changed its copy of the shared file {path}{others}",
+    remedy:
+      "See how with `{command}`. Then run `quorate file push {path} --node {node}` to share it, or `quorate file restore {path} --node {node}` to replace it",
+    command: "quorate file diff {path} --node {node}",
+    delayMs: 60_000,
+    accept: "possible",
+    legacy: "none",
+  },
+  "file-differs/deleted": {
+    summary: "{node} has deleted its copy of the shared file {path}{others}",
+    remedy: "Run `{command}` to write it again, or `quorate file forget {path}` to stop sharing it",
+    command: "quorate file restore {path} --node {node}",
+    delayMs: 60_000,
+    accept: "possible",
+    legacy: "none",
+  },
+  "file-unwritten": {
+    summary: "{node} cannot write the shared file {path}{others}: {cause}",
+    remedy: "Correct that. The node tries again every 30 s, and at once after: {command}",
+    command: "quorate file list",
+    accept: "possible",
+    legacy: "none",
+  },
   "storage/stalled": {
     severity: "critical",
     summary: "{resource}: the disk of {path} on {node} does not answer",

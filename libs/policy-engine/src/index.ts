@@ -104,6 +104,20 @@ export { WatchdogQueries } from "./watchdog-query.ts";
 export type { WatchdogQueryLoop } from "./watchdog-query.ts";
 export { AttributeWriter } from "./background/attribute-writer.ts";
 export type { AttributeSetting } from "./background/attribute-writer.ts";
+export { type FilePorts, FileSync } from "./background/file-sync.ts";
+export { type Comparison, type FileRecord, NO_FILE } from "./shared-files/file-decision.ts";
+export { sharedFileWarnings } from "./explain/file-readiness.ts";
+export { fileReportOf } from "./shared-files/file-reports.ts";
+export type { FileRecords, OnResult } from "./shared-files/file-writer.ts";
+export { contentRefusal, pathRefusal, protectedPaths } from "./shared-files/refusals.ts";
+export type { SharedFile, StoredFile } from "./shared-files/stored-file.ts";
+export {
+  formatStoredFile,
+  overrideFor,
+  sharedFiles,
+  withPush,
+  withRestore,
+} from "./shared-files/stored-file.ts";
 export { BackgroundTasks } from "./background/background-tasks.ts";
 export { DeviceChecker } from "./background/device-checker.ts";
 export { NETWORK_DOCUMENT, NetworkSync } from "./background/sync-cluster-address-file.ts";

@@ -9,6 +9,7 @@ import { Clients } from "./faults/clients.ts";
 import { ClusterStopOperator } from "./faults/cluster-stop-operator.ts";
 import { disturb } from "./faults/pauses-stalls-and-outages.ts";
 import { editOneList } from "./faults/edited-node-list.ts";
+import { editFiles } from "./faults/file-editors.ts";
 import type { Mutation } from "./faults/mutation.ts";
 import { drawTolerance } from "./faults/operator.ts";
 import { applyPatch } from "./faults/method-mutations.ts";
@@ -142,7 +143,7 @@ export interface ScenarioOptions {
   /** The number of nodes, unless `twoNodes` is set. Default: 3 or 5. */
   readonly nodes?: number;
   /**
-   * Uses the timeouts of a real installation. This and the next seven are drawn by default in the
+   * Uses the timeouts of a real installation. This and the next eight are drawn by default in the
    * runs whose profile is chosen at random, and are off in the others.
    */
   readonly production?: boolean;
@@ -164,6 +165,8 @@ export interface ScenarioOptions {
   readonly crowded?: boolean;
   /** Adds rolling reboots to a run that has background tasks and no lasting fault. */
   readonly rollingRuns?: boolean;
+  /** Adds edits, pushes and restores of shared files to a run that has background tasks. */
+  readonly sharedFiles?: boolean;
   /** Replaces the rolling reboots by drills, or by stops and starts of the cluster. Default: no. */
   readonly planned?: "drill" | "cluster-stop" | null;
   /** Leaves one fault unhealed when the others end. Such a run has no administrator. */
@@ -182,6 +185,7 @@ const PERCENT = {
   slowBmcs: 25,
   crowded: 15,
   wrongOutlets: 40,
+  sharedFiles: 50,
 };
 /** Enough that each node gets more operations at once than its built-in limit. */
 const CROWDED_GROUPS_PER_NODE = 7;
@@ -204,6 +208,7 @@ export const NO_EXTRAS: Extras = {
   slowBmcs: false,
   crowded: false,
   wrongOutlets: false,
+  sharedFiles: false,
 };
 
 export function runScenario(options: ScenarioOptions): ScenarioResult {
@@ -440,6 +445,8 @@ function play({
       }
       if (slowBmcs && !unfencing && !isolates) injectSlowBmcs(world, seed);
       outlets?.inject();
+      if (more.sharedFiles && world.backgroundTasks)
+        editFiles(world, new Prng(seed ^ 0xf11e5), FAULTS_MS);
       injectSbdFaults(world, { seed, lastsMs: FAULTS_MS });
       disturb(world, { seed, profile, lastsMs: FAULTS_MS });
       if (kernelCrashes) injectKernelCrashes(world, { seed, lastsMs: FAULTS_MS });
@@ -475,6 +482,7 @@ function drawExtras(
     slowBmcs: has(PERCENT.slowBmcs),
     crowded: has(PERCENT.crowded),
     wrongOutlets: has(PERCENT.wrongOutlets),
+    sharedFiles: has(PERCENT.sharedFiles),
   };
 }
 

@@ -11,6 +11,7 @@ import { type CrashReportPorts, CrashReportSender } from "./crash-report-sender.
 import { DeliveryHandover } from "./delivery-handover.ts";
 import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
 import { ExecutorRestartWatch } from "./executor-restart-watch.ts";
+import { type FilePorts, FileSync } from "./file-sync.ts";
 import { GuestRecordSweep } from "./guest-record-sweep.ts";
 import { type HostKeyPorts, HostKeySync } from "./host-key-sync.ts";
 import { type LinkPorts, LinkWatch } from "./link-watch.ts";
@@ -38,6 +39,7 @@ export interface BackgroundPorts {
   readonly probeDisk: ProbeDisk;
   readonly deviceChecks: DeviceCheckPorts;
   readonly patrol: PatrolPorts;
+  readonly files: FilePorts;
   readonly networkFile: NetworkFilePorts;
   /** If absent, only heartbeats test the links. */
   readonly links?: LinkPorts;
@@ -63,6 +65,7 @@ export class BackgroundTasks {
   readonly alarms: AlarmWatch;
   readonly attachment: AttachmentWatch;
   readonly attributes: AttributeWriter;
+  readonly files: FileSync;
   readonly handover: DeliveryHandover;
   readonly problems: ProblemReporter;
   readonly readiness: ReadinessWatch;
@@ -82,6 +85,7 @@ export class BackgroundTasks {
       checkReplication: ports.checkReplication,
     });
     context.engine.setCarrierSource?.(this.attachment);
+    this.files = new FileSync(context, this.attributes, ports.files);
     this.handover = new DeliveryHandover(context, this.attributes);
     this.alarms = new AlarmWatch(context, {
       ...ports.alarms,
@@ -104,6 +108,7 @@ export class BackgroundTasks {
       own: () => [
         ...ports.findOwnProblems(),
         ...this.handover.findings,
+        ...this.files.findings,
         ...watches.flatMap(({ findings }) => findings),
       ],
       unready: () => this.readiness.findings,
@@ -131,6 +136,7 @@ export class BackgroundTasks {
     const network = new NetworkSync(context, ports.networkFile);
     const hostKeys = ports.hostKeys === undefined ? [] : [new HostKeySync(context, ports.hostKeys)];
     this.#cancelTimers = [
+      ports.housekeeping.add(() => this.files.tick()),
       timers.every(TICK_MS, () => {
         for (const task of tasks) task.tick();
       }),

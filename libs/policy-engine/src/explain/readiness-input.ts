@@ -14,6 +14,8 @@ export interface ReadinessInput extends FenceKnowledge, Partial<FailoverFindings
   readonly copies?: readonly Copy[];
   /** Why the next start of a guest would be held on every node. */
   readonly heldStarts?: readonly string[];
+  /** The shared files that nodes lack. */
+  readonly fileWarnings?: readonly string[];
   /** Default: every node that is up. */
   readonly only?: readonly NodeName[];
   /** Leaves out the failure domains. */

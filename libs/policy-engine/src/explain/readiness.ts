@@ -147,6 +147,7 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
   ];
   const warnings = [
     ...deciding,
+    ...(input.fileWarnings ?? []),
     ...setupWarnings(simulator),
     ...powerLossFindings(common.unfencedWithoutPower).map(({ text }) => text),
     ...declared.warnings,

@@ -20,6 +20,7 @@ import { linkName, ownAddress } from "../world/segments.ts";
 import { BEAT_MS, DEAD_MS } from "./membership.ts";
 import { NetworkWatch } from "./network-watch.ts";
 import type { Process } from "./process.ts";
+import { filePorts } from "./shared-files.ts";
 import { afterSync } from "./disk-write-queue.ts";
 
 export interface EngineProcess {
@@ -84,6 +85,7 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
           ),
       },
       networkFile: networkFile(parts),
+      files: filePorts(parts, loop),
       ...(world.network.segments.length > 0 && { networks: new NetworkWatch(parts) }),
       checkReplication: createReplicationCheck({
         engine: loop.engine,

@@ -5,6 +5,7 @@
 import { type NodeName, type Prng, QuorateError } from "@quorate/core";
 import type { StoredRecord } from "@quorate/executor";
 import type { LedgerEntry, StoredFencing } from "@quorate/fencing-gateway";
+import { type DiskFiles, emptyDiskFiles, copyDiskFiles } from "./disk-files.ts";
 import type { RecordDisk } from "./simulated-log-store.ts";
 
 /**
@@ -27,6 +28,7 @@ export class NodeDisk {
   readonly secrets: Map<string, string> = new Map();
   /** The cluster's addresses, as the policy engine last wrote them. */
   networkFile: string | null = null;
+  files: DiskFiles = emptyDiskFiles();
   fencing: StoredFencing = { authority: null, ledger: [] };
   /** The longest duration of a write while the disk is slow, or 0 if it is not slow. */
   slowMs = 0;
@@ -53,6 +55,7 @@ export class NodeDisk {
     for (const [key, value] of this.executor) copy.executor.set(key, value);
     for (const [name, value] of this.secrets) copy.secrets.set(name, value);
     copy.fencing = this.fencing;
+    copy.files = copyDiskFiles(this.files);
     return copy;
   }
 

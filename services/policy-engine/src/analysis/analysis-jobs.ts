@@ -53,7 +53,14 @@ import { type AuthorizedChange, type PatchJob, patchOfOperation } from "../calls
 
 export interface ReadinessJob extends Pick<
   ReadinessInput,
-  "settings" | "votes" | "fences" | "peerFailures" | "drills" | "copies" | "heldStarts"
+  | "settings"
+  | "votes"
+  | "fences"
+  | "peerFailures"
+  | "drills"
+  | "copies"
+  | "heldStarts"
+  | "fileWarnings"
 > {
   readonly checks: readonly NodeCheckAnswer[];
   readonly requiredUuids?: ReadonlyMap<string, string>;

@@ -11,6 +11,7 @@ import {
   recordedCopies,
   requiredUuids,
   schedulerInput,
+  sharedFileWarnings,
   workingPeers,
 } from "@quorate/policy-engine";
 import { type QuorateConfig, detectionTimers, witnessesOf } from "@quorate/runtime";
@@ -70,6 +71,7 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
       checks,
       requiredUuids: requiredUuids(replica),
       copies,
+      fileWarnings: sharedFileWarnings(replica),
       heldStarts: guestDiskFindings(replica).map(({ text }) => text),
       lose,
     });

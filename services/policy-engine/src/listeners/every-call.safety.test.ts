@@ -181,6 +181,12 @@ test("each call is allowed only for the expected callers", async () => {
     SessionService CloseSessions: observer, operator, administrator, node
     DocumentService GetDocument: observer, operator, administrator, node
     DocumentService PutDocument: administrator, node
+    FileService PushFile: administrator, node
+    FileService ShareFile: administrator, node
+    FileService ListFiles: observer, operator, administrator, node
+    FileService ReadFile: administrator, node
+    FileService RestoreFile: administrator, node
+    FileService ForgetFile: administrator, node
     NotifyService ListRecipients: observer, operator, administrator, node
     NotifyService TestRecipient: operator, administrator, node
     NotifyService ListDeadLetters: observer, operator, administrator, node

@@ -45,6 +45,7 @@ import { createAgentSecrets } from "../node/agent-secrets.ts";
 import { createRecoveryService } from "../calls/recovery-service.ts";
 import type { FenceTestParts } from "../calls/fence-test-call.ts";
 import { createWatchdogService } from "../calls/watchdog-service.ts";
+import { createFileService } from "../files/file-service.ts";
 import { createHistoryService } from "../history/history-service.ts";
 import { createInspectService } from "../inspect/inspect-service.ts";
 import type { NodeQueries } from "../bus/node-queries.ts";
@@ -59,6 +60,7 @@ import { createRollingService } from "../rolling/rolling-service.ts";
 import { createLoginStore } from "../sessions/login-store.ts";
 import { createSessionService } from "../sessions/session-service.ts";
 import type { StartOptions } from "./start-options.ts";
+import type { SharedFiles } from "./start-shared-files.ts";
 import type { BusConnection } from "./connect-bus.ts";
 import type { StartedTasks } from "./start-tasks.ts";
 import type { Requests } from "../calls/submit-to-log.ts";
@@ -71,6 +73,7 @@ export interface ApiParts extends StartedTasks, Pick<BusConnection, "bus" | "rin
   readonly decisions: Awaited<ReturnType<typeof openDecisionStore>>;
   readonly preflight: Preflight;
   readonly keys: KeyExchange;
+  readonly files: SharedFiles;
   readonly queries: NodeQueries;
   readonly analyst: Analyst;
   readonly checkReadiness: CheckReadiness;
@@ -158,6 +161,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
       ...(config.rpc.tls === undefined ? {} : { tls: config.rpc.tls }),
     });
   const documents = createDocumentService(parts);
+  const files = createFileService({ ...parts, queries, witnesses, files: given.files.local });
   const users = { ...parts, disk, agentSecrets, reviewer };
   const alerts = createNotifyService({ ...parts, missing: () => tasks.recipients.missing });
   const machines = createPreflightService({ engine, requests, preflight, checkReadiness, log });
@@ -175,6 +179,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
         createUserService({ ...users, callerOf }),
         createSessionService({ ...parts, logins, callerOf }),
         createDocumentService({ ...parts, callerOf }),
+        files,
         alerts,
         machines,
       ]),
@@ -196,6 +201,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
     createAlarmService(tasks, log),
     createKeyService({ keys, log }),
     documents,
+    files,
     alerts,
     createLoginService(login, {}),
     machines,

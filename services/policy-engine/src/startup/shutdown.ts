@@ -24,6 +24,7 @@ const STOP_STEPS = [
 const CLOSE_STEPS = [
   "attribute listener", // agents use it while the executor of quorate-node waits for them
   "disk monitor",
+  "shared files",
   "network file",
   "host key file",
   "configuration changes", // the subscription would keep the stopped engine in memory

@@ -12,6 +12,7 @@ import { CopyFilter } from "../bus/copy-filter.ts";
 import { createFallbackRoutes } from "../bus/fallback-routes.ts";
 import { createKeyExchange } from "../bus/key-exchange.ts";
 import { createNodeQueries } from "../bus/node-queries.ts";
+import { fileStates, localFile } from "../files/file-answers.ts";
 import { listedNodes } from "../node/live-config.ts";
 import { askGateway } from "../bus/peer-requests.ts";
 import { type Preflight, createPreflight } from "../node/preflight.ts";
@@ -28,6 +29,7 @@ import { connectBus } from "./connect-bus.ts";
 import { createLoop } from "./connect-policy-loop.ts";
 import { openStorage } from "./open-storage.ts";
 import { serveApi } from "./serve-api.ts";
+import { startSharedFiles } from "./start-shared-files.ts";
 import { startTasks } from "./start-tasks.ts";
 import { listen } from "./subscriptions.ts";
 
@@ -103,14 +105,25 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     onReport: (report) => fallbackRoutes.onReport(report),
     onStatus,
   });
+  const requests = createRequests(loop);
+  const files = startSharedFiles(options, engine, requests);
   const nodeChecks = startNodeChecks(options, engine, () => started.tasks.attributes);
   const machineTasks = tasksOfThisMachine(options);
   const readCopies = createCopyReader(options, engine);
+  const ofFiles = (): Parameters<typeof fileStates>[0] => ({
+    node: config.node,
+    engine,
+    requests,
+    files: files.local,
+    sync: started.tasks.files,
+  });
   const queries = createNodeQueries({
     node: config.node,
     answerLocally: async ({ $case, value }) => {
       if ($case === "operations")
         return { $case, value: await localServices.listOperations(value) };
+      if ($case === "fileStates") return { $case, value: await fileStates(ofFiles(), value.paths) };
+      if ($case === "localFile") return { $case, value: await localFile(ofFiles(), value) };
       if ($case === "dcWork") return { $case, value: dcWorkToProto(engine.dcWork) };
       if ($case === "replication") return { $case, value: JSON.stringify(await readCopies()) };
       return { $case, value: await machineTasks.whyUnfit(value) };
@@ -124,7 +137,6 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
   const timers = [loop.housekeeping.add(onStatus), warmUpWhenIdle(loop, scheduler, clock)];
   shutdown.on("timers", () => timers.forEach((cancel) => cancel()));
 
-  const requests = createRequests(loop);
   const ask: FenceTestParts["askGateway"] = (gateway, request) =>
     askGateway(nodePort, gateway, request);
   const preflight: Preflight = createPreflight({
@@ -154,6 +166,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
   const shared = {
     ...connection,
     loop,
+    files,
     askGateway: ask,
     fallbackRoutes,
     queries,

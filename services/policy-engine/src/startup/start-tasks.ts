@@ -41,6 +41,7 @@ import { rollingNotes } from "../status/rolling-notes.ts";
 import { timeZoneNotes } from "../status/time-zone-notes.ts";
 import { type RollingParts, rollingPorts } from "../rolling/rolling-ports.ts";
 import type { StartOptions } from "./start-options.ts";
+import type { SharedFiles } from "./start-shared-files.ts";
 import type { BusConnection } from "./connect-bus.ts";
 import { readNetwork, writeDurable, writeNetwork } from "@quorate/runtime";
 import type { HostKeyPorts, NetworkFilePorts, PatrolPorts } from "@quorate/policy-engine";
@@ -49,6 +50,7 @@ export interface TaskParts
   extends RollingParts, Pick<BusConnection, "busConfig" | "busState" | "weakKey" | "jetStream"> {
   readonly loop: PolicyLoop;
   readonly patrol: PatrolPorts;
+  readonly files: SharedFiles;
   readonly fallbackRoutes: Pick<FallbackRoutes, "unconnected">;
   readonly checkReadiness: CheckReadiness;
   readonly checkCopies: () => Promise<readonly Copy[]>;
@@ -116,6 +118,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
         askGateway: (gateway, request, onReply) => void ask(gateway, request).then(onReply),
       },
       patrol: parts.patrol,
+      files: parts.files.ports,
       links: {
         isOnLink: (peer, link) => isOnLink(live.present, peer, link),
         unconnected: () => parts.fallbackRoutes.unconnected(),

@@ -23,6 +23,7 @@ import { addDemoCommand } from "./demo/demo.ts";
 import { addEventCommands } from "./status/events.ts";
 import { addFenceCommands } from "./nodes/fence.ts";
 import { addUpgradeCommands } from "./install/upgrade.ts";
+import { addFileCommands } from "./files/file.ts";
 import { addHealthCommands } from "./status/health.ts";
 import { addHistoryCommand } from "./status/history.ts";
 import { addImportCommand } from "./import/import.ts";
@@ -81,6 +82,7 @@ export function addCommands(program: Command, cli: Cli): void {
   addUpgradeCommands(program, cli);
   addRollingCommands(program, cli);
   addDrillCommands(program, cli);
+  addFileCommands(program, cli);
   addKeysCommand(program, cli);
   addUserCommands(program, cli);
   addContextCommands(program, cli);

@@ -46,6 +46,7 @@ import { outdatesPlan } from "./unverified-states.ts";
 import { type Reconciled, decidesState } from "./adopt-running-operations.ts";
 import { applyGraphPasses } from "./graph-passes.ts";
 import { RestartPauses } from "../../resource-state/restart-pause.ts";
+import { FileWait } from "./file-wait.ts";
 import { StartDelays } from "./start-delays.ts";
 import { hasNewOperations } from "../../planning/settle.ts";
 import { topOf } from "../../resource-state/related-resources.ts";
@@ -106,6 +107,7 @@ export class TransitionController {
   readonly #pauses = new RestartPauses();
   readonly #fenceDelays = new FenceDelays();
   readonly #readingWait = new ReadingWait();
+  readonly #fileWait = new FileWait();
   readonly #pendingNotifications: PendingNotifications;
   readonly #deletions: DeletionWatch;
   readonly #publisher: PendingPublisher;
@@ -651,7 +653,8 @@ export class TransitionController {
     // A reading changes a node attribute, so a new transition then replaces this one
     const devices = devicesBefore(action, replica);
     const unreadMs = devices.length === 0 ? 0 : this.#readingWait.leftMs(devices, time.nowMs);
-    return Math.max(this.#delays.waitMs(action, time.nowMs), pauseMs, unreadMs);
+    const filesMs = this.#fileWait.waitMs(action, replica, time.nowMs);
+    return Math.max(this.#delays.waitMs(action, time.nowMs), pauseMs, unreadMs, filesMs);
   }
 
   #fence(order: Action): void {

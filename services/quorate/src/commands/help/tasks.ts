@@ -25,6 +25,7 @@ export const TASKS: readonly Task[] = [
       constraint: "say where resources run, in which order, and with which others",
       property: "manage cluster properties",
       agent: "list the installed agents and their parameters",
+      file: "share configuration files between the nodes",
       notify: "manage the recipients of alerts, and silence them",
       configure: "show and change the whole configuration in crmsh syntax",
       apply: "make the configuration equal to a file, or check that it is",

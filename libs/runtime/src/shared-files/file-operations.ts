@@ -1,0 +1,243 @@
+/** Reads and replaces the local copies of shared files. Runs only in file-process.ts. */
+import { createHash } from "node:crypto";
+import {
+  type BigIntStats,
+  closeSync,
+  constants,
+  fchmodSync,
+  fchownSync,
+  fstatSync,
+  fsyncSync,
+  linkSync,
+  lstatSync,
+  openSync,
+  readSync,
+  renameSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { type Account, findAccount, requireAccount } from "./accounts.ts";
+import { FileFailure, nullOn } from "./file-failure.ts";
+import { type Directory, inDirectory, requireOwnLink, resolveLinks } from "./safe-directory.ts";
+
+export interface LocalFile {
+  /** In base64. */
+  readonly content: string;
+  /** A number if the account has no name. */
+  readonly owner: string;
+  readonly group: string;
+  readonly mode: number;
+}
+
+export interface FoundFile extends LocalFile {
+  readonly fingerprint: string;
+  /** Why this file could not be written here as it is. Otherwise empty. */
+  readonly flaw: string;
+}
+
+export interface WantedFile extends LocalFile {
+  /** As `locate` has returned it. */
+  readonly path: string;
+  readonly makesDirectory: boolean;
+}
+
+/** A fingerprint is a digest of a file's content, owner, group and mode. Null is no file. */
+export interface FileOperations {
+  /** Resolves the links in the directory of `path`, and all links in `others`. */
+  locate(paths: { readonly path: string; readonly others: readonly string[] }): {
+    readonly path: string;
+    readonly others: readonly string[];
+  };
+  read(path: string): FoundFile | null;
+  /** Returns two fingerprints, and removes the temporary files that a crash has left. */
+  compare(file: WantedFile): { readonly wanted: string; readonly found: string | null };
+  /** Returns false, and leaves the file as it is, unless it has the fingerprint `found`. */
+  replace(change: { readonly file: WantedFile; readonly found: string | null }): boolean;
+}
+
+interface Copy {
+  readonly bytes: Buffer;
+  readonly uid: number;
+  readonly gid: number;
+  readonly mode: number;
+}
+
+const { O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = constants;
+/** A larger local file can be neither compared nor kept. */
+const READ_BYTES_MAX = 16 * 1_048_576;
+/** Leaves room for the affixes of a temporary file within the 255 bytes of a name. */
+const NAME_LENGTH_MAX = 50;
+
+export const FILE_OPERATIONS: FileOperations = {
+  locate: ({ path, others }) => ({
+    path: join(resolveLinks(dirname(path), requireOwnLink), basename(path)),
+    others: others.map(resolvedIfPossible),
+  }),
+
+  read(path) {
+    const { copy, account } =
+      inDirectory({ path: dirname(path), create: false }, (directory) => ({
+        copy: readCopy(directory.entry(basename(path))),
+        account: directory.account,
+      })) ?? {};
+    if (!copy) return null;
+    const { bytes, uid, gid, mode } = copy;
+    const owner = findAccount("user", uid)?.name ?? String(uid);
+    const group = findAccount("group", gid)?.name ?? String(gid);
+    const flaw = ownerFlaw(account ?? null, copy);
+    return {
+      content: bytes.toString("base64"),
+      owner,
+      group,
+      mode,
+      fingerprint: digest(copy)!,
+      flaw,
+    };
+  },
+
+  compare(file) {
+    const wanted = wantedCopy(file);
+    const name = basename(file.path);
+    const found = inDirectory({ path: dirname(file.path), create: false }, (directory) => {
+      removeTemporaries(directory, name);
+      const copy = readCopy(directory.entry(name));
+      if (digest(copy) !== digest(wanted)) requireOwner(directory, wanted);
+      return { copy };
+    });
+    if (found === null && !file.makesDirectory) throw missingDirectory(file);
+    return { wanted: digest(wanted)!, found: digest(found?.copy ?? null) };
+  },
+
+  replace({ file, found }) {
+    const wanted = wantedCopy(file);
+    const name = basename(file.path);
+    const place = { path: dirname(file.path), create: file.makesDirectory };
+    const isReplaced = inDirectory(place, (directory) => {
+      requireOwner(directory, wanted);
+      removeTemporaries(directory, name);
+      try {
+        writeCopy(temporaryPath(directory, name, "new"), wanted);
+        return found === null ? create(directory, name) : exchange(directory, name, found);
+      } finally {
+        removeTemporaries(directory, name);
+        directory.sync();
+      }
+    });
+    if (isReplaced === null) throw missingDirectory(file);
+    return isReplaced;
+  },
+};
+
+/** Unlike a rename, a link does not replace a file that was created meanwhile. */
+function create(directory: Directory, name: string): boolean {
+  const fresh = temporaryPath(directory, name, "new");
+  return nullOn(["EEXIST"], () => linkSync(fresh, directory.entry(name))) !== null;
+}
+
+/**
+ * No system call renames a file only if the target is unchanged. So the old file keeps a second
+ * name, under which it is compared again after the rename, and from which it can be put back.
+ */
+function exchange(directory: Directory, name: string, found: string): boolean {
+  const path = directory.entry(name);
+  const old = temporaryPath(directory, name, "old");
+  // An account may replace a file of root's in its directory, but may not link it
+  const hasLink = nullOn(["EPERM", "ENOENT"], () => linkSync(path, old)) !== null;
+  const before = stampOf(path);
+  if (digest(readCopy(path)) !== found || stampOf(path) !== before) return false;
+  renameSync(temporaryPath(directory, name, "new"), path);
+  if (!hasLink || digest(readCopy(old)) === found) return true;
+  renameSync(old, path);
+  return false;
+}
+
+function stampOf(path: string): string {
+  const { ino, ctimeNs, size } = lstatSync(path, { bigint: true, throwIfNoEntry: false }) ?? {};
+  return `${ino} ${ctimeNs} ${size}`;
+}
+
+/** The dot hides it from `include dir/*`, and the tilde from programs that list the directory. */
+function temporaryPath({ entry }: Directory, name: string, kind: "new" | "old"): string {
+  return entry(`.${name.slice(0, NAME_LENGTH_MAX)}.quorate-${kind}~`);
+}
+
+function removeTemporaries(directory: Directory, name: string): void {
+  for (const kind of ["new", "old"] as const) {
+    const path = temporaryPath(directory, name, kind);
+    if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) unlinkSync(path);
+  }
+}
+
+function requireOwner({ account }: Directory, copy: Copy): void {
+  const flaw = ownerFlaw(account, copy);
+  if (flaw !== "") throw new FileFailure(flaw);
+}
+
+/** An account cannot give a file to another one. */
+function ownerFlaw(account: Account | null, { uid }: Copy): string {
+  if (account === null || account.id === uid) return "";
+  const { name } = account;
+  return `${name} can change its directory, and so must own it (chown ${name}: FILE)`;
+}
+
+function missingDirectory({ path }: WantedFile): FileFailure {
+  return new FileFailure(`the directory ${dirname(path)} does not exist`);
+}
+
+function wantedCopy({ content, owner, group, mode }: WantedFile): Copy {
+  const [uid, gid] = [requireAccount("user", owner).id, requireAccount("group", group).id];
+  return { bytes: Buffer.from(content, "base64"), uid, gid, mode };
+}
+
+function readCopy(path: string): Copy | null {
+  // Opening a device may have effects, so its kind is checked before and after
+  const before = lstatSync(path, { bigint: true, throwIfNoEntry: false });
+  if (before === undefined) return null;
+  requireRegular(before);
+  const fd = nullOn(["ENOENT"], () => openSync(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK));
+  if (fd === null) return null;
+  try {
+    const stats = fstatSync(fd, { bigint: true });
+    requireRegular(stats);
+    const buffer = Buffer.alloc(Number(stats.size));
+    const bytes = buffer.subarray(0, readSync(fd, buffer));
+    const [uid, gid] = [Number(stats.uid), Number(stats.gid)];
+    return { bytes, uid, gid, mode: Number(stats.mode) & 0o7777 };
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function requireRegular(stats: BigIntStats): void {
+  if (stats.isSymbolicLink()) throw new FileFailure("it is a symbolic link, not a regular file");
+  if (!stats.isFile()) throw new FileFailure("it is not a regular file");
+  if (stats.size > READ_BYTES_MAX) throw new FileFailure("the local file is larger than 16 MiB");
+}
+
+function writeCopy(path: string, { bytes, uid, gid, mode }: Copy): void {
+  const fd = openSync(path, "wx", 0o600);
+  try {
+    writeFileSync(fd, bytes);
+    fchownSync(fd, uid, gid);
+    fchmodSync(fd, mode);
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function digest(copy: Copy | null): string | null {
+  if (copy === null) return null;
+  const { bytes, uid, gid, mode } = copy;
+  return createHash("sha256").update(`${uid} ${gid} ${mode}\n`).update(bytes).digest("base64url");
+}
+
+/** A broken path that is merely protected must not keep other files from being written. */
+function resolvedIfPossible(path: string): string {
+  try {
+    return resolveLinks(path);
+  } catch {
+    return path;
+  }
+}
