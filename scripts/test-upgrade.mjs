@@ -8,6 +8,7 @@ const ALL_TESTS = [
   ...SHORT_TESTS,
   "src/upgrade-starts.test.ts",
   "src/upgrade-liveness.test.ts",
+  "src/upgrade-weak-key.test.ts",
   "src/outside-clients.test.ts",
 ];
 

@@ -228,7 +228,7 @@ const SYSTEM = [
     "secure-bus",
     "services",
   ]),
-  clusters("weak-key", "a computable cluster key is replaced by hand", 240, ["weak-key"]),
+  clusters("weak-key", "a computable cluster key is replaced by hand", 180, ["weak-key"]),
   clusters("local-liveness", "hung and killed services, and a full /run", 120, ["local-liveness"]),
   clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", 400, [
     "disk-records",
@@ -480,8 +480,8 @@ const SYSTEM = [
     isExclusive: true,
   },
   {
-    ...clusters("upgrade", "rolling upgrades from the last release", 500, [
-      "upgrade-{events,liveness,starts,store}",
+    ...clusters("upgrade", "rolling upgrades from the last release", 560, [
+      "upgrade-{events,liveness,starts,store,weak-key}",
     ]),
     command: () => ["node", "scripts/test-upgrade.mjs"],
   },
