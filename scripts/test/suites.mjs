@@ -291,8 +291,9 @@ const SYSTEM = [
   machines("container-hosts", "a container for each service, and their upgrade", 480, [
     "containers/hosts",
   ]),
-  machines("administration", "init, join, import, roles, under systemd", 980, [
+  machines("administration", "init, join, import, roles, under systemd", 1_070, [
     "systemd/{access,adopt,founding,import,installation,power,secure,units,witness}",
+    "systemd/weak-secrets",
   ]),
   {
     ...machines("debian-13", "units, reboots and a witness on Debian 13", 220, [

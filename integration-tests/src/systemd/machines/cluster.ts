@@ -32,6 +32,8 @@ export interface FileOptions extends SystemdMachinesOptions {
   readonly programs?: "services" | "node";
   /** The resources and properties in crmsh's syntax. Default: the constant `SITE`. */
   readonly site?: string;
+  /** The secret from which an import derived those in the plain files. Default: a random one. */
+  readonly oldSecret?: string;
 }
 
 export interface SystemdCluster extends ObservedCluster {
@@ -85,7 +87,8 @@ async function setUpByFiles(
   options: FileOptions,
 ): Promise<SystemdCluster> {
   const { setup, site = SITE } = options;
-  const writeFiles = setup === "secure files" ? secureFiles(site) : clusterFiles(site);
+  const writeFiles =
+    setup === "secure files" ? secureFiles(site) : clusterFiles(site, options.oldSecret);
   const programs = options.programs === "node" ? ["node"] : SERVICES;
   const names = [...BUS, ...programs].map((name) => `quorate-${name}`);
   const units = ["quorate.target", ...names].join(" ");

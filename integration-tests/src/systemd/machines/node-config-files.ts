@@ -3,7 +3,8 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { NodeName } from "@quorate/core";
-import { type NodeSetup, type SecretPurpose, plainFiles } from "@quorate/setup";
+import { importedSecrets } from "@quorate/runtime";
+import { type NodeSetup, plainFiles } from "@quorate/setup";
 import type { Host } from "./disk.ts";
 import type { SystemdMachine } from "./machine.ts";
 import { TEST_ADDRESS } from "./network.ts";
@@ -31,13 +32,11 @@ export type WriteFiles = (machine: SystemdMachine, hosts: readonly Host[]) => Pr
  * Returns a function that writes a node's files, with the same secrets for all nodes. `site` is the
  * CIB in crmsh syntax.
  */
-export function clusterFiles(site: string): WriteFiles {
-  const secrets = new Map<SecretPurpose, string>();
-  const secret = (purpose: SecretPurpose): string => {
-    const known = secrets.get(purpose) ?? randomBytes(32).toString("hex");
-    secrets.set(purpose, known);
-    return known;
-  };
+export function clusterFiles(
+  site: string,
+  oldSecret: string | Uint8Array = randomBytes(32),
+): WriteFiles {
+  const secret = importedSecrets(oldSecret, "year");
   return async (machine, hosts) => {
     for (const file of plainFiles(setupOf(machine, hosts), secret)) {
       write(machine, `etc/quorate/${file.path}`, file.text);
