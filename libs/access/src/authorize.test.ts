@@ -376,6 +376,10 @@ test("each call is allowed for the expected roles", () => {
     RollingService ControlRun: operator administrator node
     DrillService GetDrills: observer operator administrator node
     DrillService ClearQuarantine: administrator node
+    SecretService SetSecret: administrator node
+    SecretService ListSecrets: administrator node
+    SecretService RemoveSecret: administrator node
+    SecretService ExportSecrets: administrator node
     SessionService CreateTicket: observer operator administrator node
     SessionService OpenSession: stranger nobody observer operator administrator node
     SessionService CloseSessions: observer operator administrator node

@@ -110,6 +110,12 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     ControlRun: "operate",
   },
   "policy.v1.DrillService": { GetDrills: "readAll", ClearQuarantine: "administer" },
+  "policy.v1.SecretService": {
+    SetSecret: "administer",
+    ListSecrets: "administer",
+    RemoveSecret: "administer",
+    ExportSecrets: "administer",
+  },
   "policy.v1.SessionService": {
     CreateTicket: "observe",
     OpenSession: "anyone",

@@ -38,3 +38,4 @@ export type { PollOptions } from "./poll-until.ts";
 export { Timer } from "@quorate/runtime/timer";
 export { withTimeout } from "./with-timeout.ts";
 export { fetchNodeNames, spelledNode } from "./cib/node-names.ts";
+export { readSecretInput } from "./environment/read-secret.ts";

@@ -26,6 +26,7 @@ import {
   type PreflightReport,
   PreflightServiceClient,
   RecoveryServiceClient,
+  SecretServiceClient,
   SessionServiceClient,
   UserServiceClient,
   cibOperationToProto,
@@ -73,6 +74,7 @@ import { type EventPage, type ListEventsRequest, listEvents } from "./list-event
 import { type LoginCalls, loginCalls } from "./login-calls.ts";
 import { type NotifyCalls, notifyCalls } from "./notify-calls.ts";
 import { type OperateCalls, operateCalls } from "./resource-and-node-calls.ts";
+import { type SecretCalls, secretCalls } from "./secret-calls.ts";
 import { type SessionCalls, sessionCalls } from "./session-calls.ts";
 import { type UserCalls, userCalls } from "./user-calls.ts";
 import { type WatchOptions, watchStatus } from "./watch-status.ts";
@@ -163,6 +165,7 @@ export interface QuorateClient
     ActionCalls,
     RollingCalls,
     DrillCalls,
+    SecretCalls,
     SessionCalls,
     DocumentCalls,
     FileCalls,
@@ -354,6 +357,7 @@ export function connectClient(options: ClientOptions): QuorateClient {
     ...actionCalls(open(ActionServiceClient), limits),
     ...rollingCalls(open(RollingServiceClient), limits),
     ...drillCalls(open(DrillServiceClient), limits),
+    ...secretCalls(open(SecretServiceClient), limits),
     ...sessionCalls(open(SessionServiceClient), limits),
     ...loginCalls(open(LoginServiceClient), limits),
     ...notifyCalls(open(NotifyServiceClient), limits),

@@ -168,6 +168,14 @@ export {
   sharedItems,
 } from "./shared-items.ts";
 export type { SharedItem, SharedKind } from "./shared-items.ts";
+export {
+  SECRET_LENGTH_MAX,
+  secretNameProblem,
+  secretText,
+  secretValueProblem,
+  sharedSecrets,
+} from "./shared-secrets.ts";
+export type { SharedSecret } from "./shared-secrets.ts";
 export { FAILURE_REQUEST } from "./failure-request.ts";
 export {
   EXPECTED_PAUSE_ATTRIBUTE,

@@ -1244,6 +1244,20 @@ export const OF_NODE = {
     remedy: "Run `{command}` there",
     command: "systemctl mask pacemaker",
   },
+  "shared-secret/unwritten": {
+    summary:
+      "{node} cannot store the shared secrets, so it may fence with an old password: {cause}",
+    remedy: "Repair its data directory. To see what it lacks, run: {command}",
+    command: "quorate secret list",
+    legacy: "none",
+  },
+  "shared-secret/kept": {
+    summary:
+      "{node} still uses secrets that the cluster has lost or has an older value of: {names}",
+    remedy: "Run `{command}` for each, or delete the node's copy in /var/lib/quorate/secrets",
+    command: "quorate secret set NAME",
+    legacy: "none",
+  },
   "crash-reports": {
     summary: "{node} cannot report a kernel crash: {cause}",
     command: "quorate crash-reports status",

@@ -122,6 +122,13 @@ export { BackgroundTasks } from "./background/background-tasks.ts";
 export { DeviceChecker } from "./background/device-checker.ts";
 export { NETWORK_DOCUMENT, NetworkSync } from "./background/sync-cluster-address-file.ts";
 export type { PatrolPorts } from "./background/patrol.ts";
+export type {
+  SecretCopies,
+  SecretCopyPorts,
+  SecretCopyReport,
+} from "./background/secret-copies.ts";
+export { secretUsers } from "./fence-state/secret-users.ts";
+export type { CopyChange, StoredCopies } from "./background/secret-copy-plan.ts";
 export type { HostKeyPorts } from "./background/host-key-sync.ts";
 export type { NetworkFilePorts } from "./background/sync-cluster-address-file.ts";
 export { ProblemReporter } from "./background/problem-reporter.ts";

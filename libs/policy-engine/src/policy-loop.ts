@@ -18,6 +18,7 @@ import {
   WakeTimer,
   type Written,
   isQuorateError,
+  sharedItemOf,
 } from "@quorate/core";
 import type { ExecutorReply, LocalRequest } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
@@ -356,6 +357,9 @@ export class PolicyLoop {
       this.#ports.log[level]({ event: type, index }, message);
     }
     this.subscriptions.publish(events);
+    // The next fencing or start may need this node's copy of a shared secret or file
+    if (events.some(({ data }) => sharedItemOf(String(data["document"])) !== null))
+      this.housekeeping.run();
   }
 
   #keep(snapshot: Snapshot): void {

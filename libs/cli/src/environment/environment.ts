@@ -8,7 +8,7 @@ import type { QuorateClient } from "@quorate/client";
 import type { TextFormat } from "@quorate/core";
 import { connectTo } from "../connection/connect.ts";
 import { keepDetails } from "../failure/defect-report.ts";
-import { askLine } from "./ask-line.ts";
+import { askHidden, askLine } from "./ask-line.ts";
 import { type TypedLines, openTypedLines } from "./line-reader.ts";
 import { type ReplaceOptions, replaceFile } from "./replace-file.ts";
 import type { EnvironmentVariables } from "./variables.ts";
@@ -52,6 +52,8 @@ export interface CliEnvironment {
   readInput(format?: TextFormat): Promise<string>;
   /** Prompts on the terminal. Returns null if there is no terminal or no answer. */
   askLine?(question: string): Promise<string | null>;
+  /** Prompts without echo, and returns null if cancelled. Absent without a terminal. */
+  askHidden?(question: string): Promise<string | null>;
   /**
    * Opens a line reader on the terminal. Close the reader before reading standard input in any
    * other way.
@@ -100,6 +102,7 @@ export function processEnvironment(): CliEnvironment {
     replaceFile,
     readInput: async (format) => (await import("./read-text.ts")).readText(process.stdin, format),
     askLine,
+    ...(process.stdin.isTTY === true && { askHidden }),
     openTypedLines,
     keepDetails,
     connect: (address) => connectTo(address, process.env),

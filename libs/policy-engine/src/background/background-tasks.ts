@@ -27,6 +27,7 @@ import { ReplicationWatch } from "./replication-watch.ts";
 import type { CheckReplication } from "./replication-check.ts";
 import { type PerformTask, NodeTasks } from "./node-tasks.ts";
 import { RollingDriver, type RollingPorts } from "./rolling-driver.ts";
+import { SecretCopies, type SecretCopyPorts } from "./secret-copies.ts";
 import { type FindSharedNodes, SharedNodeWatch } from "./shared-node-watch.ts";
 import type { TaskContext } from "./task-context.ts";
 import { type ProbeDisk, WriteProbe } from "./write-probe.ts";
@@ -41,6 +42,7 @@ export interface BackgroundPorts {
   readonly patrol: PatrolPorts;
   readonly files: FilePorts;
   readonly networkFile: NetworkFilePorts;
+  readonly secrets: SecretCopyPorts;
   /** If absent, only heartbeats test the links. */
   readonly links?: LinkPorts;
   /** If absent, this node's attachment to the networks of its clients is unknown. */
@@ -70,6 +72,7 @@ export class BackgroundTasks {
   readonly problems: ProblemReporter;
   readonly readiness: ReadinessWatch;
   readonly recipients: RecipientCoverage;
+  readonly secrets: SecretCopies;
   /** The stalled disks, for the status. Never record them: see write-probe.ts. */
   readonly stalls: AlarmPorts["stalls"];
   readonly #patrol: Patrol;
@@ -94,6 +97,7 @@ export class BackgroundTasks {
     });
     this.readiness = new ReadinessWatch(context, ports.evaluateReadiness ?? (() => {}));
     this.recipients = new RecipientCoverage(context, this.attributes);
+    this.secrets = new SecretCopies(context, ports.secrets);
     const executor = new ExecutorRestartWatch(context);
     const crashReports =
       ports.crashReports === undefined
@@ -107,6 +111,7 @@ export class BackgroundTasks {
     this.problems = new ProblemReporter(context, this.attributes, {
       own: () => [
         ...ports.findOwnProblems(),
+        ...this.secrets.findings,
         ...this.handover.findings,
         ...this.files.findings,
         ...watches.flatMap(({ findings }) => findings),
@@ -140,6 +145,7 @@ export class BackgroundTasks {
       timers.every(TICK_MS, () => {
         for (const task of tasks) task.tick();
       }),
+      ports.housekeeping.add(() => this.secrets.tick()),
       ports.housekeeping.add(() => {
         for (const task of [network, ...hostKeys, rolling, nodeTasks, this.attachment]) task.tick();
       }),

@@ -13,7 +13,7 @@ export class Housekeeping {
   #isResting = false;
 
   constructor(timers: Pick<Timers, "every">) {
-    this.#ticker = new Ticker(timers, () => this.#run());
+    this.#ticker = new Ticker(timers, () => this.run());
   }
 
   /** Returns a function that removes the task. */
@@ -32,7 +32,12 @@ export class Housekeeping {
   }
 
   onReport(): void {
-    if (this.#isResting) this.#run();
+    if (this.#isResting) this.run();
+  }
+
+  /** Runs the tasks now, for a change that must not wait for the next period. */
+  run(): void {
+    for (const task of this.#tasks) task();
   }
 
   #planTicks(): void {
@@ -40,9 +45,5 @@ export class Housekeeping {
     if (needsTimer === this.#ticker.isRunning) return;
     if (needsTimer) this.#ticker.start(PERIOD_MS);
     else this.#ticker.stop();
-  }
-
-  #run(): void {
-    for (const task of this.#tasks) task();
   }
 }

@@ -37,8 +37,8 @@ export async function writeDurable(
   path: string,
   text: string | Uint8Array,
   mode = 0o640,
+  temporary: string = `${path}.${randomBytes(6).toString("hex")}.tmp`,
 ): Promise<void> {
-  const temporary = `${path}.${randomBytes(6).toString("hex")}.tmp`;
   try {
     const file = await open(temporary, "wx", mode);
     try {
@@ -52,7 +52,12 @@ export async function writeDurable(
     await rm(temporary, { force: true });
     throw error;
   }
-  const directory = await open(dirname(path), "r");
+  await syncDirectory(dirname(path));
+}
+
+/** Makes the creation, renaming or removal of the directory's entries durable. */
+export async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(path, "r");
   try {
     await directory.sync();
   } finally {

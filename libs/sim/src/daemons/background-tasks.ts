@@ -6,6 +6,7 @@ import { DEFAULT_PORTS, type SessionId, type Timers, networkText } from "@quorat
 import {
   BackgroundTasks,
   type NetworkFilePorts,
+  type SecretCopyPorts,
   type PolicyLoop,
   ProxyHeartbeats,
   alarmPorts,
@@ -86,6 +87,7 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
       },
       networkFile: networkFile(parts),
       files: filePorts(parts, loop),
+      secrets: secretFiles(parts, loop),
       ...(world.network.segments.length > 0 && { networks: new NetworkWatch(parts) }),
       checkReplication: createReplicationCheck({
         engine: loop.engine,
@@ -102,6 +104,22 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
       },
     },
   );
+}
+
+function secretFiles(parts: EngineProcess, { engine }: PolicyLoop): SecretCopyPorts {
+  const { node, world, process } = parts;
+  const { disk } = node;
+  return {
+    clusterUuid: () => engine.clusterUuid,
+    read: (onRead) => onRead(null, disk.secretCopies),
+    change: ({ record, files }, written) =>
+      afterSync({ process, disk, prng: world.prng }, () => {
+        if (disk.refusesLog) return written(new Error("the disk is full"));
+        const all = [...new Map([...disk.secretCopies.files, ...files])];
+        disk.secretCopies = { record, files: new Map(all.filter(([, text]) => text !== null)) };
+        written(null);
+      }),
+  };
 }
 
 function networkFile({

@@ -2,6 +2,7 @@
  * The disk of one node, with a store for each service. A write that was in progress at a power loss
  * may or may not survive.
  */
+import type { StoredCopies } from "@quorate/policy-engine";
 import { type NodeName, type Prng, QuorateError } from "@quorate/core";
 import type { StoredRecord } from "@quorate/executor";
 import type { LedgerEntry, StoredFencing } from "@quorate/fencing-gateway";
@@ -29,6 +30,7 @@ export class NodeDisk {
   /** The cluster's addresses, as the policy engine last wrote them. */
   networkFile: string | null = null;
   files: DiskFiles = emptyDiskFiles();
+  secretCopies: StoredCopies = { record: "", files: new Map() };
   fencing: StoredFencing = { authority: null, ledger: [] };
   /** The longest duration of a write while the disk is slow, or 0 if it is not slow. */
   slowMs = 0;

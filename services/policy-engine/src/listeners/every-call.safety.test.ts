@@ -176,6 +176,10 @@ test("each call is allowed only for the expected callers", async () => {
     RollingService ControlRun: operator, administrator, node
     DrillService GetDrills: observer, operator, administrator, node
     DrillService ClearQuarantine: administrator, node
+    SecretService SetSecret: administrator, node
+    SecretService ListSecrets: administrator, node
+    SecretService RemoveSecret: administrator, node
+    SecretService ExportSecrets: administrator, node
     SessionService CreateTicket: observer, operator, administrator, node
     SessionService OpenSession: -
     SessionService CloseSessions: observer, operator, administrator, node

@@ -57,6 +57,7 @@ import { createActionService } from "../actions/action-service.ts";
 import { askDcWork } from "../inspect/dc-work.ts";
 import { createDrillService } from "../rolling/drill-service.ts";
 import { createRollingService } from "../rolling/rolling-service.ts";
+import { createSecretService } from "../secrets/secret-service.ts";
 import { createLoginStore } from "../sessions/login-store.ts";
 import { createSessionService } from "../sessions/session-service.ts";
 import type { StartOptions } from "./start-options.ts";
@@ -177,6 +178,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
       withStandard([
         ...servicesFor(callerOf),
         createUserService({ ...users, callerOf }),
+        createSecretService({ ...parts, queries, callerOf }),
         createSessionService({ ...parts, logins, callerOf }),
         createDocumentService({ ...parts, callerOf }),
         files,
@@ -195,6 +197,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   const local = await serve(serviceAddress(config.paths.run, "policy-engine"), [
     ...services,
     createUserService(users),
+    createSecretService({ ...parts, queries }),
     createSessionService({ ...parts, logins }),
     recovery,
     watchdog,

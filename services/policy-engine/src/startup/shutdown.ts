@@ -27,6 +27,7 @@ const CLOSE_STEPS = [
   "shared files",
   "network file",
   "host key file",
+  "secret files",
   "configuration changes", // the subscription would keep the stopped engine in memory
   "local services",
   "fallback routes",

@@ -21,6 +21,7 @@ import { resign } from "../leader/resign.ts";
 import { createRequests } from "../calls/submit-to-log.ts";
 import { tasksOfThisMachine } from "../rolling/rolling-ports.ts";
 import { createSchedulerClient } from "../scheduler/scheduler-client.ts";
+import { ownSecrets } from "../secrets/node-secrets.ts";
 import { startNodeChecks } from "./start-node-checks.ts";
 import { createClusterCopyCheck, createCopyReader } from "./start-replication-checks.ts";
 import { CLUSTER, updateReadiness } from "../status/readiness-status.ts";
@@ -126,6 +127,10 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
       if ($case === "localFile") return { $case, value: await localFile(ofFiles(), value) };
       if ($case === "dcWork") return { $case, value: dcWorkToProto(engine.dcWork) };
       if ($case === "replication") return { $case, value: JSON.stringify(await readCopies()) };
+      if ($case === "secrets") {
+        const parts = { data: config.paths.data, engine, copies: started.tasks.secrets };
+        return { $case, value: JSON.stringify(await ownSecrets(value, parts)) };
+      }
       return { $case, value: await machineTasks.whyUnfit(value) };
     },
     fallbackRoutes,

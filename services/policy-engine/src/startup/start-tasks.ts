@@ -4,6 +4,8 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import {
   type DiskStall,
+  type Engine,
+  type SecretCopyPorts,
   BackgroundTasks,
   PolicyLoop,
   alarmPorts,
@@ -19,6 +21,7 @@ import {
   runProcess,
   rpcListen,
 } from "@quorate/runtime";
+import { sharedSecretsDirectory } from "@quorate/runtime/input";
 import { detectPlatform, inspectPacemaker } from "@quorate/machine";
 import { type OwnProperties, configurationOf, findById } from "@quorate/cib";
 import { reasonOf } from "@quorate/core";
@@ -36,6 +39,7 @@ import { ownProperties } from "../node/own-properties.ts";
 import { createPauseNotes } from "../node/pause-tolerance-advice.ts";
 import { watchPacemaker } from "../node/pacemaker-watch.ts";
 import type { FenceTestParts } from "../calls/fence-test-call.ts";
+import { changeCopies, readCopies } from "../secrets/secret-directory.ts";
 import { createStatusReader } from "../status/status-reader.ts";
 import { rollingNotes } from "../status/rolling-notes.ts";
 import { timeZoneNotes } from "../status/time-zone-notes.ts";
@@ -127,6 +131,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
       networks,
       ownProperties: () => own,
       hostKeys: hostKeyFiles(options),
+      secrets: secretFiles(options, engine),
       checkReplication: (onDone) => void parts.checkCopies().then(onDone),
       rolling: rollingPorts(options, parts, engine),
       findSharedNodes: (cib, onDone) =>
@@ -176,6 +181,23 @@ function hostKeyFiles({ config, shutdown }: StartOptions): HostKeyPorts {
     writeCopy(text, written) {
       const file = join(data, HOST_KEY_FILES.cluster);
       writing = writeDurable(file, text).then(() => written(null), written);
+    },
+  };
+}
+
+function secretFiles({ config, shutdown }: StartOptions, engine: Engine): SecretCopyPorts {
+  const directory = sharedSecretsDirectory(config.paths.data);
+  let writing: Promise<void> = Promise.resolve();
+  shutdown.on("secret files", () => writing);
+  return {
+    clusterUuid: () => engine.clusterUuid,
+    read: (onRead) =>
+      void readCopies(directory).then(
+        (stored) => onRead(null, stored),
+        (error: unknown) => onRead(error, { record: "", files: new Map() }),
+      ),
+    change(change, written) {
+      writing = changeCopies(directory, change).then(() => written(null), written);
     },
   };
 }

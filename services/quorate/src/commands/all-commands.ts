@@ -45,6 +45,7 @@ import { addResourceCommands } from "./resources/resource.ts";
 import { addDrillCommands } from "./rolling/drill.ts";
 import { addRollingCommands } from "./rolling/rolling.ts";
 import { addSbdCommands } from "./sbd/sbd.ts";
+import { addSecretCommands } from "./secrets/secret.ts";
 import { addStatusCommand } from "./status/status.ts";
 import { addTakeoverCommands } from "./takeover/takeover.ts";
 import { addUserCommands } from "./access/user.ts";
@@ -84,6 +85,7 @@ export function addCommands(program: Command, cli: Cli): void {
   addDrillCommands(program, cli);
   addFileCommands(program, cli);
   addKeysCommand(program, cli);
+  addSecretCommands(program, cli);
   addUserCommands(program, cli);
   addContextCommands(program, cli);
   addConsoleCommands(program, cli);

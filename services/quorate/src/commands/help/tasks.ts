@@ -30,6 +30,7 @@ export const TASKS: readonly Task[] = [
       configure: "show and change the whole configuration in crmsh syntax",
       apply: "make the configuration equal to a file, or check that it is",
       cib: "list and revert configuration changes; read and change the XML",
+      secret: "share passwords with all nodes",
       backup: "save the configuration to a file",
       restore: "restore the configuration from a file",
     },
