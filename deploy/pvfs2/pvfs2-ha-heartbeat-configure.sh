@@ -77,7 +77,15 @@ done
 # Use relative paths, so that messages show the plain file names.
 cd "$new" || exit
 INIT_CWD=$new "${QUORATE:-${self%/deploy/*}/bin/quorate}" import --cluster pvfs2-ha \
-  --ha-cf ha.cf --authkeys authkeys --output-dir "$dir" "$@" || exit
+  --ha-cf ha.cf --authkeys authkeys --output-dir "$dir" "$@" 2>errors
+code=$?
+# The remedy that `import` gives for a weak key is an option that this script does not have.
+if weakness=$(grep '^quorate: authkeys: the secret ' errors); then
+  fail "SHA1KEY ${weakness#*the secret }
+Create a key once with: openssl rand -hex 20. Give the same key to every node." "$code"
+fi
+cat errors >&2
+[ "$code" -eq 0 ] || exit "$code"
 
 # `import` has created the directory. Set the mode before copying, so that the key is never exposed.
 chmod 600 authkeys

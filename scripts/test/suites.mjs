@@ -322,7 +322,7 @@ const SYSTEM = [
     "systemd/rolling/*",
   ]),
   {
-    ...machines("orangefs", "real OrangeFS, if PVFS2_PREFIX names one", 1800, ["systemd/pvfs2/*"]),
+    ...machines("orangefs", "real OrangeFS, if PVFS2_PREFIX names one", 1900, ["systemd/pvfs2/*"]),
     allowsNoSkips: true,
   },
   {

@@ -20,7 +20,7 @@ export const STEP_MS: number = 20 * 60_000;
 /** The timeout for the cluster to reach the state that the docs page shows. */
 export const WAIT_MS: number = 5 * 60_000;
 /** Matches read-only commands, which are repeated until their output matches the docs page. */
-const READ_ONLY = /^(quorate (status|why)|curl)\b/;
+const READ_ONLY = /^(quorate (status|why)|crm_mon|curl)\b/;
 const RETRY_MS = 1_000;
 /** Matches the join token, which the docs abbreviate as `...`. */
 const TOKEN = /--token (\w{20,})/;

@@ -100,6 +100,12 @@ test.each([
     says: /SHA1KEY must be one word/,
   },
   {
+    name: "the paper's key",
+    args: ["new", "225.0.0.1", "dcdebc13c41977eac8cca0023266a8b16d234262", ...NODES],
+    exit: 65,
+    says: /^\S+ SHA1KEY .* on every node\.\nCreate a key once with: openssl rand -hex 20\. .*\n$/,
+  },
+  {
     name: "a node that would be another directive",
     args: ["new", "225.0.0.1", KEY, "node1\nrespawn root /bin/sh"],
     exit: 1,
