@@ -68,6 +68,8 @@ const client: Partial<QuorateClient> = {
     return { cluster, nodes, featureLevel: FEATURE_LEVEL } as unknown as ClusterStatus;
   },
   listRecipients: async () => [],
+  exportSecrets: async () => [],
+  listFiles: async () => [],
   cibQuery: async () => ({
     xml: serializeCib(cib),
     version: cib.version,

@@ -25,7 +25,7 @@ import {
   withChangeFormat,
   writeWarnings,
 } from "@quorate/cli";
-import { countText, issueLine } from "@quorate/terminal";
+import { countText, issueLine, plural } from "@quorate/terminal";
 import { QuorateError, isMaskedSink } from "@quorate/core";
 import type { Command } from "commander";
 import { conflictWarnings } from "@quorate/health";
@@ -34,6 +34,13 @@ import { checkText } from "@quorate/agent-discovery";
 import { replaceCib } from "../../targets/local-host.ts";
 import { backupText, contentText, originOf } from "./backup-file.ts";
 import { planRecipients, recipientsInstruction } from "./backup-recipients.ts";
+import {
+  type SharedItems,
+  fetchSharedItems,
+  planSharedItems,
+  sharedItemInstructions,
+  withoutSharedItems,
+} from "./backup-shared-items.ts";
 import { restoreStorageRecords, storageInstructions } from "./backup-storage.ts";
 import { fetchSharedSinks, nameOf } from "../notify/shared-recipients.ts";
 import { restored } from "./merge-backup.ts";
@@ -43,6 +50,7 @@ import { checkWithWitnesses } from "../../targets/witnesses.ts";
 interface RestoreOptions {
   readonly dryRun?: boolean;
   readonly force?: boolean;
+  readonly replaceShared?: boolean;
   readonly outputAs?: OutputAs;
 }
 
@@ -68,6 +76,7 @@ export function addBackupCommands(program: Command, cli: Cli): void {
     .description("restore the cluster configuration from a backup (- for standard input)")
     .option("--dry-run", "show what would change, but change nothing")
     .option("--force", "restore even a partial backup, or another cluster's")
+    .option("--replace-shared", "also replace the shared secrets and files that differ")
     .action(
       cli.action((file: string, options: RestoreOptions) =>
         reportChange(cli, options, (on) => restore(on, file, options)),
@@ -84,13 +93,19 @@ async function backup(cli: Cli, file: string, version: string): Promise<number> 
   const atMs = cli.environment.wallMs();
   const origin = { cluster, atMs, nodes: names, featureLevel, program: version, isPartial };
   const { sinks } = await fetchSharedSinks(client);
-  const more = [recipientsInstruction(sinks), ...(await storageInstructions(client, cib))];
+  const shared = await fetchSharedItems(client, featureLevel);
+  const more = [
+    recipientsInstruction(sinks),
+    ...(await storageInstructions(client, cib)),
+    ...(shared === null ? [] : sharedItemInstructions(shared)),
+  ];
   await replaceOutputFile(file, backupText(cib, origin, more), cli.environment);
   const content = `the configuration of ${cluster}, version ${formatVersion(cib.version)}`;
   const isMasked = sinks.some(isMaskedSink);
   const recipients = `; ${isMasked ? "without" : "with"} the recipients ${sinks.map(nameOf).join(", ")}`;
-  const has = `${content}, ${contentText(cib, isPartial)}${sinks.length === 0 ? "" : recipients}`;
-  const isComplete = !isPartial && !isMasked && maskedValueErrors(cib.root).length === 0;
+  const has = `${content}, ${contentText(cib, isPartial)}${sinks.length === 0 ? "" : recipients}${sharedText(shared)}`;
+  const isComplete =
+    shared !== null && !isPartial && !isMasked && maskedValueErrors(cib.root).length === 0;
   const advice = "Only an administrator can create a complete backup";
   if (file !== "-")
     cli.printText(
@@ -99,6 +114,13 @@ async function backup(cli: Cli, file: string, version: string): Promise<number> 
   else if (!isComplete) cli.environment.writeError(`The backup contains ${has}. ${advice}\n`);
   if (file !== "-") await noteLocalRecipients(cli, client);
   return EXIT.ok;
+}
+
+function sharedText(shared: SharedItems | null): string {
+  if (shared === null) return "; without shared secrets and files";
+  const { secrets, files } = shared;
+  if (secrets.length + files.length === 0) return "";
+  return `; with ${plural(secrets.length, "shared secret")} and ${plural(files.length, "shared file")}`;
 }
 
 async function noteLocalRecipients(cli: Cli, client: QuorateClient): Promise<void> {
@@ -114,9 +136,10 @@ async function noteLocalRecipients(cli: Cli, client: QuorateClient): Promise<voi
 }
 
 async function restore(cli: Cli, file: string, options: RestoreOptions): Promise<number> {
-  const { dryRun = false, force = false } = options;
+  const { dryRun = false, force = false, replaceShared: replaces = false } = options;
   const name = file === "-" ? "standard input" : file;
-  const text = await readInputFile(file, cli.environment);
+  const whole = await readInputFile(file, cli.environment);
+  const text = withoutSharedItems(whole);
   const saved = await readBackup(cli, name, text);
   const client = await cli.client();
   const status = await client.status();
@@ -133,10 +156,16 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
   const change = { before: running.root, after: root };
   writeWarnings(cli, [...kept.warnings, ...conflictWarnings(change, cli.environment.wallMs())]);
   const recipients = await planRecipients(cli, { name, text });
+  const { featureLevel } = status;
+  const shared = await planSharedItems(cli, { name, text: whole }, { featureLevel, replaces });
   const cibChanges = changesBetween(running.root, root);
-  const changes = [...cibChanges, ...recipients.changes];
+  const changes = [...cibChanges, ...recipients.changes, ...shared.changes];
   if (dryRun && options.outputAs === "json") {
-    cli.printJson({ changes, leftOut: unknownNodes });
+    cli.printJson({
+      changes,
+      leftOut: unknownNodes,
+      ...(shared.skipped.length > 0 && { skipped: shared.skipped }),
+    });
     return EXIT.ok;
   }
   for (const line of changes) cli.printLine(`  * ${line}`);
@@ -145,16 +174,20 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
     cli.printText(`Skipped the settings of nodes that are not in the cluster: ${nodes}`);
   }
   if (recipients.skipped !== null) cli.printText(recipients.skipped);
+  for (const line of shared.skipped) cli.printLine(line);
   if (!dryRun) await restoreStorageRecords(cli, { text, cib: saved });
   if (changes.length === 0) cli.print("No changes: the cluster already has this configuration");
   else if (dryRun) cli.print("Dry run: nothing was changed");
   if (changes.length === 0 || dryRun) return EXIT.ok;
+  // First, because the restored resources start at once, and may need them
+  const hasAllItems = await shared.apply();
   const wanted = configurationOf(root);
   const version =
     cibChanges.length === 0 ? running.version : await configure(cli, client, { running, wanted });
   await recipients.apply();
-  cli.print(`Restored. CIB version is now ${formatVersion(version)}`);
-  return EXIT.ok;
+  const done = hasAllItems ? "Restored" : "Restored all but the items above";
+  cli.print(`${done}. CIB version is now ${formatVersion(version)}`);
+  return hasAllItems ? EXIT.ok : EXIT.error;
 }
 
 /**

@@ -68,7 +68,11 @@ async function report(cli: Cli, { file, since, version }: Wanted): Promise<numbe
       ...clusterParts(client, sinceMs, masker),
       ...(isHere ? [nearMisses, ...machineParts(machine)] : []),
     ],
-    hide: secretHider([...secrets, ...(await clusterSecrets(client, masker))]),
+    hide: secretHider([
+      ...secrets,
+      ...(await clusterSecrets(client, masker)),
+      ...(await sharedValues(client)),
+    ]),
     onPart: (part) => {
       if (interrupted) throw new CommandFailure(EXIT.interrupted, "nothing was written");
       environment.writeError(`Collecting ${part}\n`);
@@ -99,6 +103,15 @@ async function clusterSecrets(
 ): Promise<readonly string[]> {
   try {
     return await masker.secrets((await fetchCib(await client())).root);
+  } catch {
+    return [];
+  }
+}
+
+/** The node's copies are masked in any case, but it may be remote or lack one. */
+async function sharedValues(client: () => Promise<QuorateClient>): Promise<readonly string[]> {
+  try {
+    return (await (await client()).exportSecrets()).map(({ value }) => value);
   } catch {
     return [];
   }
