@@ -136,6 +136,7 @@ let fenceDone: { readonly action?: "off" | "reboot" };
 
 const client: QuorateClient = {
   ...BUSY_NODE,
+  exportSecrets: async () => ["bmc", "pdu"].map((name) => ({ name, value: "hunter2" })),
   status: async () => {
     const status = statusNow;
     afterStatus.shift()?.();
@@ -619,6 +620,8 @@ describe("nodes", () => {
     expect(out).not.toContain("keys rotate");
     expect(await run(["node", "remove", "node2"])).toBe(0);
     expect(out).toMatch(/node2 still has the cluster key.*quorate keys rotate/);
+    expect(out).toContain("node2 also knew these secrets: bmc, pdu.");
+    expect(out).not.toContain("hunter2");
   });
 
   test("standby creates an attribute set if the node has none", async () => {

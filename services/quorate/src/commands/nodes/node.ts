@@ -7,7 +7,7 @@ import {
   addQueryAction,
   writeWarnings,
 } from "@quorate/cli";
-import { isQuorateError } from "@quorate/core";
+import { SHARED_ITEMS_LEVEL, isQuorateError } from "@quorate/core";
 import { plural, textOfLines } from "@quorate/terminal";
 import type { NodeStatus } from "@quorate/wire";
 import { type Command, Option } from "commander";
@@ -120,6 +120,7 @@ function addMemberCommands(node: Command, cli: Cli): void {
       on.printText(hasNetwork ? `${name} was removed from the cluster` : done(name));
       if (change === "remove") {
         on.printText(rotationAdvice(name));
+        await reportKnownSecrets(on, name);
         await reportTwoNodes(on);
       }
       return EXIT.ok;
@@ -161,8 +162,28 @@ async function reportTwoNodes(cli: Cli): Promise<void> {
 function rotationAdvice(name: string): string {
   return (
     `${name} still has the cluster key. Unless its disk was wiped, replace the key while ` +
-    `it is off: quorate keys rotate`
+    "it is off: quorate keys rotate\n" +
+    "That sends the new key under the old one. If others may get the machine, copy a new key " +
+    'by hand instead: see "A new cluster key" in the manual\'s security.md'
   );
+}
+
+/** The node may have been off when a secret was set, but nothing proves that. */
+async function reportKnownSecrets(cli: Cli, node: string): Promise<void> {
+  try {
+    const client = await cli.client();
+    if ((await client.status()).featureLevel < SHARED_ITEMS_LEVEL) return;
+    const knownSecrets = (await client.exportSecrets()).map(({ name }) => name);
+    cli.note({ knownSecrets });
+    if (knownSecrets.length === 0) return;
+    cli.printText(
+      `${node} also knew these secrets: ${knownSecrets.join(", ")}. After the key, change each ` +
+        "at its device or service, and run `quorate secret set NAME`",
+    );
+  } catch (error) {
+    if (!isQuorateError(error)) throw error;
+    writeWarnings(cli, [`cannot list the secrets: ${error.message}. See \`quorate secret list\``]);
+  }
 }
 
 /** Formats one line per node: name, state and number of resource instances. */
