@@ -234,6 +234,9 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   },
   "network remove-link": { lines: ["backup"], pacemaker: "pcs cluster link delete" },
   "keys rotate": { lines: [""] },
+  "secret set": { lines: ["pdu"] },
+  "secret list": { lines: [""] },
+  "secret remove": { lines: ["pdu"] },
   "config verify": { lines: ["", "new-quorate.yaml"], pacemaker: "corosync -t" },
   "config prepare": { lines: [""] },
 
