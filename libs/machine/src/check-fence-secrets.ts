@@ -1,6 +1,8 @@
 /** Checks that this machine can read the secrets of fence devices. Contacts no device. */
 import { access, constants } from "node:fs/promises";
+import { secretNameIn } from "@quorate/core";
 import type { Fact } from "@quorate/health";
+import { readNamedSecret, secretDirectories } from "@quorate/runtime/input";
 import { type AgentPlaces, fenceEnvironment } from "./agents.ts";
 import type { Inspector } from "./read-only-command-runner.ts";
 
@@ -13,6 +15,8 @@ const SCRIPTS = ["password_script", "passwd_script", "snmp_priv_passwd_script"];
 /** A command line without any syntax of the shell, through which some fence agents run it. */
 const PLAIN_COMMAND = /^[\w /.,:=@+-]+$/;
 const KEY_FILE = "identity_file";
+/** A gateway with a unit of its own has credentials that this process does not get. */
+const GATEWAY_CREDENTIALS = "/run/credentials/quorate-fencing-gateway.service";
 
 export async function fenceSecretFacts(
   inspector: Inspector,
@@ -27,6 +31,12 @@ export async function fenceSecretFacts(
     return answers.get(key)!;
   };
   return inspector.each(devices, async ({ id, parameters }) => {
+    for (const name of Object.values(parameters).flatMap((value) => secretNameIn(value) ?? [])) {
+      const directories = [...secretDirectories(places.data), GATEWAY_CREDENTIALS];
+      const secret = await readNamedSecret(name, directories);
+      if (secret.ok) continue;
+      return { device: id, detail: secret.isMissing ? `there is no secret ${name}` : secret.why };
+    }
     for (const name of [KEY_FILE, ...SCRIPTS]) {
       const value = parameters[name] ?? "";
       const fault = value.startsWith("/") ? await faultOf(name, value) : null;

@@ -246,11 +246,13 @@ test("reports the fence secrets that cannot be read, without their values", asyn
     { id: "empty", parameters: { password_script: script("empty", "true") } },
     { id: "piped", parameters: { password_script: `${dir}/bad 2>/dev/null | head -1` } },
     { id: "keyless", parameters: { identity_file: "/no/key" } },
+    { id: "unset", parameters: { community: "secret:never-set" } },
   ];
   expect((await check({ fenceDevices })).fenceSecrets).toEqual([
     { device: "failing", detail: "its passwd_script exits with 3" },
     { device: "empty", detail: "its password_script prints nothing" },
     { device: "keyless", detail: "its identity_file /no/key does not exist" },
+    { device: "unset", detail: "there is no secret never-set" },
   ]);
 });
 

@@ -128,6 +128,7 @@ export type {
   SecretCopyReport,
 } from "./background/secret-copies.ts";
 export { secretUsers } from "./fence-state/secret-users.ts";
+export { type SecretLack, withSecretLacks } from "./explain/secret-readiness.ts";
 export type { CopyChange, StoredCopies } from "./background/secret-copy-plan.ts";
 export type { HostKeyPorts } from "./background/host-key-sync.ts";
 export type { NetworkFilePorts } from "./background/sync-cluster-address-file.ts";

@@ -60,7 +60,8 @@ export function* checkFenceSecrets({ reported }: Site): Iterable<Fault> {
   for (const { node, fenceSecrets } of reported) {
     for (const { device, detail } of fenceSecrets) {
       const text = `the secret of the fence device ${device} cannot be read: ${detail}`;
-      yield { ...error(node, text, "copy it from a node that has it"), disables: [device] };
+      const remedy = "copy it from a node that has it, or share it with `quorate secret set`";
+      yield { ...error(node, text, remedy), disables: [device] };
     }
   }
 }

@@ -97,7 +97,7 @@ export class BackgroundTasks {
     });
     this.readiness = new ReadinessWatch(context, ports.evaluateReadiness ?? (() => {}));
     this.recipients = new RecipientCoverage(context, this.attributes);
-    this.secrets = new SecretCopies(context, ports.secrets);
+    this.secrets = new SecretCopies(context, this.attributes, ports.secrets);
     const executor = new ExecutorRestartWatch(context);
     const crashReports =
       ports.crashReports === undefined

@@ -3,6 +3,7 @@ import { secretDocument, secretText } from "@quorate/core";
 import { createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
 import { fakeTaskContext } from "../testbed/fake-task-context.ts";
+import { AttributeWriter } from "./attribute-writer.ts";
 import { SecretCopies, type SecretCopyReport } from "./secret-copies.ts";
 
 const CIB = `<cib admin_epoch="0" epoch="0" num_updates="0"><configuration><crm_config/><nodes/>
@@ -34,7 +35,8 @@ function boot(disk: Disk, cluster: string | null = "A", founding = "monday") {
   const replica = createReplica(["a"], parsed.value.cib);
   replica.founding = founding;
   const clock = { nowMs: 0 };
-  const copies = new SecretCopies(fakeTaskContext({ node: "a", replica, clock }), {
+  const context = fakeTaskContext({ node: "a", replica, clock });
+  const copies = new SecretCopies(context, new AttributeWriter(context), {
     clusterUuid: () => cluster,
     read: (onRead) => onRead(null, { record: disk.record, files: new Map(disk.files) }),
     change({ record, files }, written) {

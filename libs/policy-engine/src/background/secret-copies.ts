@@ -11,6 +11,8 @@ import {
   sharedSecrets,
 } from "@quorate/core";
 import { type Finding, finding } from "@quorate/health";
+import { SECRET_REPORT, secretReportText } from "../node-state/secret-report.ts";
+import type { AttributeWriter } from "./attribute-writer.ts";
 import {
   type CopyChange,
   type SecretSource,
@@ -43,17 +45,21 @@ const RECHECK_MS = 60_000;
 
 export class SecretCopies {
   readonly #context: TaskContext;
+  readonly #attributes: AttributeWriter;
   readonly #ports: SecretCopyPorts;
   #report: SecretCopyReport = { versions: [], kept: [], failure: null };
   /** The versions of the replica's secrets when the last pass began, and where they were read. */
   #seen = { versions: "", applied: -1 };
+  /** The newest version that the last pass has tried to write. */
+  #version = 0;
   #awaitedIndex: LogIndex | null = null;
   #dueMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #isWorking = false;
   /** The callers that wait for the next pass. */
   #waiting: ((report: SecretCopyReport) => void)[] = [];
 
-  constructor(context: TaskContext, ports: SecretCopyPorts) {
+  constructor(context: TaskContext, attributes: AttributeWriter, ports: SecretCopyPorts) {
+    this.#attributes = attributes;
     this.#context = context;
     this.#ports = ports;
   }
@@ -83,6 +89,17 @@ export class SecretCopies {
     const hasCaughtUp = engine.replica.applied >= (this.#awaitedIndex ?? Number.POSITIVE_INFINITY);
     const isDue = hasCaughtUp || this.#waiting.length > 0 || timers.nowMs() >= this.#dueMs;
     if (this.#hasReplicaChanged() || isDue) this.#pass(cluster);
+    else this.#announce();
+  }
+
+  /** The DC waits for this before an operation that needs a secret. Only members have attributes. */
+  #announce(): void {
+    const { node, engine } = this.#context;
+    const { condition, bootId } = engine.replica.nodes.get(node) ?? {};
+    if (this.#version === 0 || this.#awaitedIndex !== null || condition !== "member") return;
+    if (!bootId || bootId !== engine.report?.bootId) return;
+    const value = secretReportText(bootId, this.#version);
+    this.#attributes.set({ node, name: SECRET_REPORT, value, dampenMs: 0 });
   }
 
   #hasReplicaChanged(): boolean {
@@ -102,6 +119,7 @@ export class SecretCopies {
     this.#awaitedIndex = null;
     this.#update(source, (report) => {
       this.#finish(report);
+      this.#version = Math.max(0, ...source.secrets.values().map(({ version }) => version));
       for (const done of waiting) done(report);
       this.tick();
     });

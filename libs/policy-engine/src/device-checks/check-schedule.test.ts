@@ -111,6 +111,17 @@ test("every node is checked soon after the election, then once per interval, sta
   expect(harness.warnings()).toEqual([]);
 });
 
+test("a new version of a device's secret repeats the checks, and another secret does not", () => {
+  const password = '<nvpair id="pw" name="password" value="secret:pdu"/>';
+  const harness = new Harness(device("pdu", "a b c").replace("<nvpair", `${password}$&`));
+  harness.run(MINUTE);
+  harness.replica.documents.set("secret:other", { version: 50, text: "{}" });
+  harness.run(MINUTE);
+  harness.replica.documents.set("secret:pdu", { version: 51, text: "{}" });
+  harness.run(MINUTE);
+  expect(harness.asked.slice(3)).toEqual(["a pdu at 130", "b pdu at 132", "c pdu at 134"]);
+});
+
 test.each([
   { featureLevel: 9, drilled: [], want: [] },
   { featureLevel: 10, drilled: [], want: ["a, b, c"] },

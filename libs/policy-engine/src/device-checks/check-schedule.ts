@@ -1,6 +1,6 @@
 /**
  * Schedules the checks of each member's fence devices while this node is the DC: soon after the
- * election, after the device configuration changes, and then once per interval, at a different time
+ * election, after a device or its secret changes, and then once per interval, at a different time
  * for each member. One device is checked at a time, and no device is checked while a node is being
  * fenced. The result is stored in a node attribute (device-check-attribute.ts in
  * libs/fencing-gateway), and a changed result raises an event.
@@ -12,6 +12,8 @@ import {
   type NodeName,
   type Time,
   type WallMs,
+  secretDocument,
+  secretNameIn,
 } from "@quorate/core";
 import {
   type FenceLevel,
@@ -70,6 +72,9 @@ export class DeviceCheckSchedule {
    */
   #seen: XmlElement | null = null;
   #devices = "";
+  /** The documents of the secrets that the devices name, and their last versions. */
+  #secrets: readonly string[] = [];
+  #secretVersions = "";
 
   constructor({ intervalMs }: { readonly intervalMs: number }) {
     this.#intervalMs = intervalMs;
@@ -198,7 +203,15 @@ export class DeviceCheckSchedule {
     return provenChanges({ node, before, results }, atMs, replica);
   }
 
-  #haveDevicesChanged({ cib }: Replica): boolean {
+  #haveDevicesChanged(replica: Replica): boolean {
+    const hasNewSettings = this.#hasConfigurationChanged(replica);
+    const before = this.#secretVersions;
+    const { documents } = replica;
+    this.#secretVersions = this.#secrets.map((name) => documents.get(name)?.version).join();
+    return hasNewSettings || this.#secretVersions !== before;
+  }
+
+  #hasConfigurationChanged({ cib }: Replica): boolean {
     const configuration = child(cib.root, "configuration");
     if (configuration === this.#seen) return false;
     this.#seen = configuration;
@@ -207,7 +220,10 @@ export class DeviceCheckSchedule {
     // Ignore XML source positions, which change with unrelated edits
     const withoutPlaces = (key: string, value: unknown): unknown =>
       key === "place" ? null : value;
-    this.#devices = JSON.stringify([fenceDevices(cib.root), topology], withoutPlaces);
+    const devices = fenceDevices(cib.root);
+    this.#devices = JSON.stringify([devices, topology], withoutPlaces);
+    const values = devices.flatMap(({ parameters }) => Object.values(parameters));
+    this.#secrets = values.flatMap((value) => secretNameIn(value) ?? []).map(secretDocument);
     return this.#devices !== before;
   }
 }

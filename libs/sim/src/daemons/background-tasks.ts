@@ -38,6 +38,8 @@ export interface EngineProcess {
  */
 const LISTED_MIN = 16;
 const HEARTBEAT_PORT = 7_420;
+/** The copies need several syncs, which may queue behind those of a booting machine. */
+const SECRET_WRITE_MS_MAX = 3_000;
 
 export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): BackgroundTasks {
   const { node, world, process, timers } = parts;
@@ -112,13 +114,18 @@ function secretFiles(parts: EngineProcess, { engine }: PolicyLoop): SecretCopyPo
   return {
     clusterUuid: () => engine.clusterUuid,
     read: (onRead) => onRead(null, disk.secretCopies),
-    change: ({ record, files }, written) =>
-      afterSync({ process, disk, prng: world.prng }, () => {
+    change({ record, files }, written) {
+      const complete = (): void => {
         if (disk.refusesLog) return written(new Error("the disk is full"));
         const all = [...new Map([...disk.secretCopies.files, ...files])];
         disk.secretCopies = { record, files: new Map(all.filter(([, text]) => text !== null)) };
         written(null);
-      }),
+      };
+      const { prng } = world;
+      process.after(prng.below(SECRET_WRITE_MS_MAX), () =>
+        afterSync({ process, disk, prng }, complete),
+      );
+    },
   };
 }
 

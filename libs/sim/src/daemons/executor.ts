@@ -87,7 +87,7 @@ export function startExecutor({
     agents: agentsOf({ node, world, process, losesInput }),
     secrets: {
       read(name, onRead) {
-        const value = disk.secrets.get(name);
+        const value = disk.secretCopies.files.get(name)?.slice(0, -1) ?? disk.secrets.get(name);
         const why = `this node has no secret ${name}`;
         process.after(1, () =>
           onRead(value === undefined ? { ok: false, why } : { ok: true, value }),

@@ -23,6 +23,8 @@ import {
   predictEffect,
   explainWithHolds,
   assumptionsOf,
+  type SecretLack,
+  withSecretLacks,
 } from "@quorate/policy-engine";
 import {
   type NodeAddress,
@@ -63,6 +65,7 @@ export interface ReadinessJob extends Pick<
   | "fileWarnings"
 > {
   readonly checks: readonly NodeCheckAnswer[];
+  readonly secretLacks?: readonly SecretLack[];
   readonly requiredUuids?: ReadonlyMap<string, string>;
   /** The names of one loss. Default: each node and failure domain in turn. */
   readonly lose?: readonly string[];
@@ -154,7 +157,11 @@ export const JOBS: Jobs = {
     return changeOutages(cib, nowMs, { ...job, after: forced.reduce(changedCib, cib) });
   },
   predict: (cib, nowMs, job) => predictAction(withAssumedDigests(cib, nowMs), nowMs, job),
-  readiness(cib, nowMs, { checks, requiredUuids = new Map(), lose = [], ...input }) {
+  readiness(
+    cib,
+    nowMs,
+    { checks, requiredUuids = new Map(), lose = [], secretLacks = [], ...input },
+  ) {
     const nodes = checks.map(({ name: node, facts, aheadMs }) => {
       const clock = { aheadMs, uncertaintyMs: 0 };
       return { node, facts: facts === null ? null : readFacts(facts), silence: "", clock };
@@ -165,7 +172,7 @@ export const JOBS: Jobs = {
     );
     const needs = preflightNeeds(cib, checks);
     const found = failoverFindings({ needs, nodes, activeOn, requiredUuids }, nowMs);
-    const known = { cib, nowMs, ...found, ...input };
+    const known = withSecretLacks({ cib, nowMs, ...found, ...input }, secretLacks);
     if (lose.length === 0) return evaluateReadiness(known);
     const answer = evaluateLoss(known, lose);
     if (!answer.ok) throw new QuorateError("QUORATE_NOT_FOUND", answer.error);

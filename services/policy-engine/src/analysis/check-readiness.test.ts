@@ -24,6 +24,7 @@ test("the evaluation gets the failed fencings that the scheduler's input hides",
   const cib = changeNodeState(replica.cib, "n1", (state) => withTransientAttributes(state, note));
   const jobs: unknown[] = [];
   const check = createReadinessCheck({
+    findSecretLacks: async () => [],
     config: { node: "n1", membership: {}, policyEngine: {} },
     live: { present: { nodes: [] } },
     engine: {

@@ -3,6 +3,7 @@ import type { Copy } from "@quorate/health";
 import {
   type Engine,
   type Readiness,
+  type SecretLack,
   type Votes,
   drillResults,
   failedPeerFencings,
@@ -34,6 +35,7 @@ export interface ReadinessParts {
   readonly engine: Pick<Engine, "replica" | "electorate" | "report" | "twoNodes">;
   readonly preflight: Pick<Preflight, "nodeCheck">;
   readonly checkCopies: () => Promise<readonly Copy[]>;
+  readonly findSecretLacks: () => Promise<readonly SecretLack[]>;
   readonly analyst: Pick<Analyst, "run">;
 }
 
@@ -59,6 +61,7 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
       engine.replica.view.members.map(({ node }) => preflight.nodeCheck(node, { isFresh })),
     );
     const copies = await pendingCopies;
+    const secretLacks = await parts.findSecretLacks();
     const { replica } = engine;
     const members = replica.view.members.map(({ node }) => node);
     const timers = detectionTimers(config);
@@ -73,6 +76,7 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
       copies,
       fileWarnings: sharedFileWarnings(replica),
       heldStarts: guestDiskFindings(replica).map(({ text }) => text),
+      secretLacks,
       lose,
     });
   }

@@ -48,6 +48,20 @@ export function hasSecret(
   return versions.some(([other, present]) => other === name && present >= version);
 }
 
+/** Returns the nodes that have answered without the current version. */
+export function lackingNodes(
+  answers: SecretAnswers,
+  name: string,
+  secret: Pick<SharedSecret, "version">,
+): { node: NodeName; why: string }[] {
+  return [...answers].flatMap(([node, answer]) => {
+    if (answer === null || hasSecret(answer, name, secret)) return [];
+    const isKept = answer.kept.includes(name);
+    const otherwise = isKept ? "it has a later value from before a recovery" : "it is catching up";
+    return { node, why: answer.failure ?? otherwise };
+  });
+}
+
 export async function ownSecrets(
   name: string,
   parts: {

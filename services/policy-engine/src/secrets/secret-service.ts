@@ -34,7 +34,13 @@ import { submitDocument } from "../calls/document-changes.ts";
 import { requireSharing } from "../calls/require-sharing.ts";
 import type { Requests } from "../calls/submit-to-log.ts";
 import type { CallerOf } from "../listeners/access-guard.ts";
-import { type NodeSecrets, type SecretAnswers, askForSecrets, hasSecret } from "./node-secrets.ts";
+import {
+  type NodeSecrets,
+  type SecretAnswers,
+  askForSecrets,
+  hasSecret,
+  lackingNodes,
+} from "./node-secrets.ts";
 
 export interface SecretServiceParts {
   readonly config: Pick<QuorateConfig, "node" | "secure">;
@@ -152,19 +158,13 @@ function infoOf(
   users: ReadonlyMap<string, readonly string[]>,
   answers: SecretAnswers,
 ): SecretInfoProto {
-  const lacking = [...answers].flatMap(([node, answer]) => {
-    if (answer === null || hasSecret(answer, name, secret)) return [];
-    const isKept = answer.kept.includes(name);
-    const otherwise = isKept ? "it has a later value from before a recovery" : "it is catching up";
-    return { node, why: answer.failure ?? otherwise };
-  });
   return {
     name,
     setBy: secret.by,
     setAtMs: secret.atMs,
     usedBy: [...(users.get(name) ?? [])],
     storedOn: nodesWhere(answers, (one) => one !== null && hasSecret(one, name, secret)),
-    lacking,
+    lacking: lackingNodes(answers, name, secret),
     unreachable: nodesWhere(answers, (one) => one === null),
   };
 }

@@ -22,6 +22,7 @@ import { createRequests } from "../calls/submit-to-log.ts";
 import { tasksOfThisMachine } from "../rolling/rolling-ports.ts";
 import { createSchedulerClient } from "../scheduler/scheduler-client.ts";
 import { ownSecrets } from "../secrets/node-secrets.ts";
+import { findSecretLacks } from "../secrets/secret-readiness.ts";
 import { startNodeChecks } from "./start-node-checks.ts";
 import { createClusterCopyCheck, createCopyReader } from "./start-replication-checks.ts";
 import { CLUSTER, updateReadiness } from "../status/readiness-status.ts";
@@ -167,6 +168,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     preflight,
     analyst,
     checkCopies,
+    findSecretLacks: () => findSecretLacks({ node: config.node, engine, queries }),
   });
   const shared = {
     ...connection,

@@ -6,11 +6,13 @@ import {
   type OutputOption,
   addChangeAction,
   addQueryAction,
+  fetchCib,
   readSecretInput,
   writeWarnings,
 } from "@quorate/cli";
 import type { SecretInfo } from "@quorate/client";
-import { secretNameProblem, secretValueProblem } from "@quorate/core";
+import { isQuorateError, secretNameProblem, secretValueProblem } from "@quorate/core";
+import { canBeChecked, fenceDevices } from "@quorate/fencing-gateway";
 import { localTimeText } from "@quorate/terminal";
 import type { Command } from "commander";
 import { alignColumns } from "../../output/align-columns.ts";
@@ -62,11 +64,36 @@ async function set(cli: Cli, name: string, hasValueArgument: boolean): Promise<n
     ...lacking.map(({ node, why }) => `${node} does not have it yet: ${why}`),
     ...(value === value.trim() ? [] : ["the value begins or ends with a space, which is kept"]),
   ]);
+  await checkDevices(cli, secret);
   return EXIT.ok;
 }
 
-/** Says which nodes have a secret that has just been set. */
-export function spreadText({ storedOn, unreachable }: SecretInfo): string {
+/** Reads the power status with the new value. The secret is stored, so a failure only warns. */
+async function checkDevices(cli: Cli, { usedBy }: SecretInfo): Promise<void> {
+  if (usedBy.length === 0) return;
+  const client = await cli.client();
+  const failedDevices: string[] = [];
+  try {
+    const devices = fenceDevices((await fetchCib(client)).root).filter(canBeChecked);
+    for (const { id } of devices.filter((device) => usedBy.includes(device.id))) {
+      const proofs = await client.rehearseFencing({ device: id });
+      const failure = proofs.find(({ isProven, gateway }) => !isProven && gateway !== null);
+      if (failure !== undefined) {
+        failedDevices.push(id);
+        writeWarnings(cli, [`the fence device ${id} fails with this value: ${failure.detail}`]);
+      } else if (proofs.some(({ isProven }) => isProven))
+        cli.printLine(`The fence device ${id} answers with it.`);
+    }
+    cli.note({ failedDevices });
+  } catch (error) {
+    if (!isQuorateError(error)) throw error;
+    writeWarnings(cli, [
+      `cannot test the devices: ${error.message}. Run \`quorate fence rehearse\``,
+    ]);
+  }
+}
+
+function spreadText({ storedOn, unreachable }: SecretInfo): string {
   const stored = `stored on ${storedOn.length === 0 ? "no node yet" : NAMES.format(storedOn)}`;
   if (unreachable.length === 0) return stored;
   const later = unreachable.length === 1 ? "gets it when it returns" : "get it when they return";
