@@ -55,6 +55,18 @@ test.each([{ secure: true }, { secure: false }])(
     expect(await cluster.cli("node2", "wait", "healthy")).toMatchObject({ code: 0 });
     expect(await cluster.cli("node2", "upgrade", "finish")).toMatchObject({ code: 0 });
     await refusesRotation(/anyone\s+can\s+compute\s+its\s+cluster\s+key/);
+    const share = () =>
+      cluster.client("node1").setSecret({ name: "pdu", value: "private", by: "test" });
+    if (secure) {
+      await expect(share()).rejects.toThrow(/the secret would not stay private.*openssl rand/);
+      const pushed = await cluster.cli(
+        "node1",
+        "file",
+        "push",
+        join(cluster.layout.dir, "cib.xml"),
+      );
+      expect(pushed.stderr).toContain("the file would not stay private");
+    }
 
     const [create = "", toNode2 = "", toNode3 = ""] = COMMANDS;
     type(create);
@@ -69,6 +81,7 @@ test.each([{ secure: true }, { secure: false }])(
     await refusesRotation(/still\s+accepts/);
     type(toNode3);
     await expect.poll(conditions, LIMITS).toEqual([]);
+    if (secure) await share();
 
     const [key = ""] = keys();
     expect([key === WEAK, keys()]).toEqual([false, [key, key, key]]);

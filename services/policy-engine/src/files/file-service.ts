@@ -21,13 +21,12 @@ import {
 } from "@quorate/wire";
 import type { NodeQueries } from "../bus/node-queries.ts";
 import { submitDocument } from "../calls/document-changes.ts";
-import { type SharingParts, requireSharing } from "../calls/require-sharing.ts";
+import { type SharingParts, requirePrivateBus, requireSharing } from "../calls/require-sharing.ts";
 import type { Requests } from "../calls/submit-to-log.ts";
 import { CHECK_TIMEOUT_MS } from "./file-answers.ts";
 import type { LocalFiles } from "./local-files.ts";
 
 export interface FileServiceParts extends SharingParts {
-  readonly config: SharingParts["config"] & { readonly node: NodeName };
   readonly engine: SharingParts["engine"] & Pick<Engine, "report">;
   readonly requests: Requests;
   readonly queries: Pick<NodeQueries, "ask">;
@@ -70,7 +69,7 @@ async function push(
   parts: FileServiceParts,
   { path, force, by, ...request }: Request<"pushFile">,
 ): Promise<Shared & { readonly node: NodeName }> {
-  requireSharing(parts, "file");
+  requirePrivateBus(parts, "file");
   const node = request.node || parts.config.node;
   const present = (await latestFiles(parts)).get(path);
   const { file, failure, flaw, basedOn } = await askForCopy(parts, node, path);
@@ -91,7 +90,7 @@ async function share(
   parts: FileServiceParts,
   { file, expected, by }: Request<"shareFile">,
 ): Promise<Shared> {
-  requireSharing(parts, "file");
+  requirePrivateBus(parts, "file");
   if (!file) throw new QuorateError("QUORATE_USAGE", "the request has no file");
   const real = await parts.files.locate(file.path);
   if (!real.ok) throw refusal(file.path, real.error);

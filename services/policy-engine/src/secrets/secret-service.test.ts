@@ -11,6 +11,7 @@ function call(method: string, cluster: { secure: boolean; featureLevel: number }
     engine: { replica: { featureLevel, documents: new Map() } },
     requests: { ask: async () => ({}), submit: () => Promise.reject(new Error("submitted")) },
     ...(caller === undefined ? {} : { callerOf: () => caller }),
+    weakKey: () => null,
     clock: systemClock,
     log: silentLogger,
   });

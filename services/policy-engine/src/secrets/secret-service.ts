@@ -11,13 +11,7 @@ import {
   sharedSecrets,
 } from "@quorate/core";
 import { type Engine, secretUsers } from "@quorate/policy-engine";
-import {
-  type Clock,
-  type Logger,
-  type QuorateConfig,
-  type RpcService,
-  rpcHandler,
-} from "@quorate/runtime";
+import { type Clock, type Logger, type RpcService, rpcHandler } from "@quorate/runtime";
 import {
   type ExportSecretsResponseProto,
   type ListSecretsResponseProto,
@@ -31,7 +25,7 @@ import {
 } from "@quorate/wire";
 import type { NodeQueries } from "../bus/node-queries.ts";
 import { submitDocument } from "../calls/document-changes.ts";
-import { requireSharing } from "../calls/require-sharing.ts";
+import { type SharingParts, requirePrivateBus, requireSharing } from "../calls/require-sharing.ts";
 import type { Requests } from "../calls/submit-to-log.ts";
 import type { CallerOf } from "../listeners/access-guard.ts";
 import {
@@ -42,8 +36,7 @@ import {
   lackingNodes,
 } from "./node-secrets.ts";
 
-export interface SecretServiceParts {
-  readonly config: Pick<QuorateConfig, "node" | "secure">;
+export interface SecretServiceParts extends SharingParts {
   readonly engine: Pick<Engine, "replica" | "report" | "electorate">;
   readonly requests: Requests;
   readonly queries: Pick<NodeQueries, "ask">;
@@ -72,7 +65,7 @@ export function createSecretService(parts: SecretServiceParts): RpcService {
   async function set(request: SetSecretRequestProto): Promise<SetSecretResponseProto> {
     const { name, value, by, mustBeNew } = request;
     const before = await latest(name);
-    requireSharing(parts, "secret");
+    requirePrivateBus(parts, "secret");
     refuseUsage(secretValueProblem(value));
     if (mustBeNew && before !== undefined)
       throw new QuorateError("QUORATE_EXISTS", `the secret ${name} exists already`);

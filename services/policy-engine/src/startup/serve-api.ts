@@ -68,7 +68,8 @@ import type { Requests } from "../calls/submit-to-log.ts";
 
 const CLOSE_DEADLINE_MS = 2_000;
 
-export interface ApiParts extends StartedTasks, Pick<BusConnection, "bus" | "ring" | "askServers"> {
+export interface ApiParts
+  extends StartedTasks, Pick<BusConnection, "bus" | "ring" | "weakKey" | "askServers"> {
   readonly loop: PolicyLoop;
   readonly requests: Requests;
   readonly decisions: Awaited<ReturnType<typeof openDecisionStore>>;
@@ -85,10 +86,10 @@ export interface ApiParts extends StartedTasks, Pick<BusConnection, "bus" | "rin
 export async function serveApi(options: StartOptions, given: ApiParts): Promise<void> {
   const { config, clock, log, shutdown } = options;
   const { loop, requests, decisions, preflight, keys, queries, askGateway: ask } = given;
-  const { tasks, disk, status, bus, ring, analyst, checkReadiness, checkCopies } = given;
+  const { tasks, disk, status, bus, ring, weakKey, analyst, checkReadiness, checkCopies } = given;
   const { node } = config;
   const { engine, subscriptions } = loop;
-  const parts = { config, engine, requests, subscriptions, decisions, clock, log };
+  const parts = { config, engine, requests, subscriptions, decisions, weakKey, clock, log };
   const agentSecrets = createAgentSecrets(config, runProcess);
   const reviewer = createReviewer(clock);
   shutdown.on("validation", () => reviewer.close());

@@ -15,6 +15,7 @@ import {
 import { reasonOf } from "@quorate/core";
 import type { Command } from "commander";
 import { alignColumns } from "../../output/align-columns.ts";
+import { tokenOf } from "./token-option.ts";
 
 /** The reserved context name for the local node. */
 const LOCAL = "local";
@@ -23,7 +24,7 @@ export function addContextCommands(program: Command, cli: Cli): void {
   const loginCommand = program
     .command("login <host>")
     .description("log in to a remote cluster (`quorate user add` prints the full command)")
-    .requiredOption("--token <token>", "single-use login token")
+    .requiredOption("--token <token>", "single-use login token (- to type it or pipe it in)")
     .option("--name <name>", "context name (default: the cluster name)");
   addChangeAction(cli, loginCommand, login);
   const context = program
@@ -52,10 +53,11 @@ interface LoginOptions {
   readonly name?: string;
 }
 
-async function login(cli: Cli, host: string, { token, name }: LoginOptions): Promise<number> {
+async function login(cli: Cli, host: string, options: LoginOptions): Promise<number> {
   const { env } = cli.environment;
   // if the contexts file is unreadable, fail before the login token is used up
   const known = await readContexts(env);
+  const token = await tokenOf(cli, options.token);
   const { makeUserCertificate, pinnedAuthority, readToken } = await import("@quorate/runtime");
   const { logIn } = await import("@quorate/client");
   const address = withPort(host);
@@ -64,7 +66,7 @@ async function login(cli: Cli, host: string, { token, name }: LoginOptions): Pro
   const { certificate, key } = await makeUserCertificate(content.name.split(" ")[0] || "user");
   const answer = await logIn({ address, tls: { ca, certificate, key }, token, from: hostname() });
   const { cluster, user } = answer;
-  const label = name ?? cluster;
+  const label = options.name ?? cluster;
   if (label === LOCAL)
     throw new CommandFailure(
       EXIT.usage,

@@ -5,7 +5,13 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
-import { connectTo, processEnvironment, readContexts, writeContexts } from "@quorate/cli";
+import {
+  type CliEnvironment,
+  connectTo,
+  processEnvironment,
+  readContexts,
+  writeContexts,
+} from "@quorate/cli";
 import { tlsFilesOf, writeTlsFiles } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
@@ -40,6 +46,7 @@ async function run(
   env: Record<string, string>,
   args: readonly string[],
   isTerminal = false,
+  input: Partial<CliEnvironment> = {},
 ): Promise<Outcome> {
   let [out, errors] = ["", ""];
   const exit = await runCli(
@@ -48,6 +55,7 @@ async function run(
       ...processEnvironment(),
       env,
       isTerminal,
+      ...input,
       write: (text) => void (out += text),
       writeError: (text) => void (errors += text),
       connect: (address) => connectTo(address, env),
@@ -151,6 +159,21 @@ test.each([
   expect(errors).toContain(why);
   expect(exit).not.toBe(0);
   expect((await atNode("user", "list")).out).toContain("no users");
+});
+
+test.each([
+  { how: "piped", input: (token: string) => ({ readInput: async () => `${token}\r\n` }) },
+  { how: "typed", input: (token: string) => ({ askHidden: async () => ` ${token}` }) },
+])("--token - takes a token that is $how", async ({ how, input }) => {
+  const line = await loginLine(how, "observer");
+  const args = line.with(-1, "-");
+  expect(await run({ HOME: home }, args, false, input(""))).toMatchObject({
+    exit: 64,
+    errors: expect.stringContaining("there is no token on standard input"),
+  });
+  const { exit, out } = await run({ HOME: home }, args, false, input(line.at(-1)!));
+  expect([exit, out]).toEqual([0, expect.stringContaining(`Logged in to cluster shop as ${how}`)]);
+  await atNode("user", "remove", how);
 });
 
 test("explains how to log in again after a key rotation", async () => {

@@ -11,6 +11,7 @@ import {
 } from "@quorate/cli";
 import { type QuorateError, isQuorateError } from "@quorate/core";
 import type { Command } from "commander";
+import { tokenOf } from "../access/token-option.ts";
 import { adoptCluster } from "./adopt-cluster.ts";
 import { type InitOptions, createCluster } from "./create-cluster.ts";
 import { toleranceText } from "./set-initial-pause-tolerance.ts";
@@ -35,8 +36,8 @@ resources keep running. The old files are kept as *.before-adopt.`;
 
 const JOIN_HELP = `
 HOST is any node of the cluster. Run \`quorate token\` on a node to get the full
-command. Use --token - to read the token from standard input. Safe to repeat
-after an interruption.
+command. --token - asks for the token, or reads it from standard input, so that
+ps does not show it. Safe to repeat after an interruption.
 
 When the second node joins, the cluster property two-node is set to true, unless
 it has a value. It takes effect while there are two nodes and no witness.`;
@@ -139,8 +140,7 @@ async function join(
   own: Pick<Joining, "options" | "machine" | "version">,
 ): Promise<number> {
   const { options } = own;
-  const typed = options.token === "-" ? await cli.environment.readInput() : options.token;
-  const given = typed.trim();
+  const given = await tokenOf(cli, options.token);
   const { pinnedAuthority, readToken } = await import("@quorate/runtime");
   const { connectToJoin } = await import("@quorate/client");
   const address = addressOf(host);
