@@ -29,7 +29,7 @@ function cibWith(host: string): Cib {
 function withResolver(script: string): Run {
   return (options) =>
     runProcess(
-      options.command === "getent" ? { ...options, command: "sh", args: ["-c", script] } : options,
+      options.command === "perl" ? { ...options, command: "sh", args: ["-c", script] } : options,
     );
 }
 
@@ -49,8 +49,8 @@ test("the system's resolver gives the IPv4 address of a name", async () => {
 });
 
 test.each([
-  { script: "echo 192.0.2.1 STREAM store", faults: 0, problems: [] },
-  { script: "exit 2", faults: 1, problems: [] },
+  { script: "echo 192.0.2.1", faults: 0, problems: [] },
+  { script: "true", faults: 1, problems: [] },
   { script: "exit 127", faults: 0, problems: ["names", "answers"] },
 ])("a resolver that runs `$script`", async ({ script, faults, problems }) => {
   const inspector = createInspector(withResolver(script), 60_000);
@@ -62,6 +62,6 @@ test("a change warns of a missing name, but does not wait for a resolver that ha
   const change = { before: emptyCib(), after: cibWith("store") };
   const warnings = async (script: string): Promise<string> =>
     (await addedPvfs2Faults(withResolver(script), change)).join("\n");
-  expect(await warnings("exit 2")).toContain('add "192.0.2.1 store" to /etc/hosts');
+  expect(await warnings("true")).toContain('add "192.0.2.1 store" to /etc/hosts');
   expect(await warnings("exec sleep 600")).not.toContain("/etc/hosts");
 });

@@ -2,9 +2,9 @@
 import type { Fact } from "@quorate/health";
 import type { Inspector } from "./read-only-command-runner.ts";
 
-/** getent(1) exit code: name not found. */
-const NOT_FOUND = 2;
 const LOOKUP_MS = 5_000;
+/** `getent ahostsv4` would find nothing while the machine has no IPv4 address of its own. */
+const GETHOSTBYNAME = String.raw`my @host = gethostbyname shift; printf "%vd\n", $_ for @host[4 .. $#host]`;
 
 export async function nameFacts(
   inspector: Inspector,
@@ -17,8 +17,8 @@ export async function nameFacts(
 }
 
 /**
- * Returns the answers as a function. A name that does not resolve has no addresses. The answer is
- * null if the lookup has failed or timed out, or if no time was left for it.
+ * Returns the answers of gethostbyname(3) as a function. A name that does not resolve has no
+ * addresses. The answer is null if the lookup has failed or timed out, or no time was left for it.
  */
 export async function resolveIpv4(
   inspector: Inspector,
@@ -26,9 +26,9 @@ export async function resolveIpv4(
   timeoutMs: number = LOOKUP_MS,
 ): Promise<(name: string) => readonly string[] | null> {
   const answers = await inspector.each(names, async (name) => {
-    const args = ["--", "ahostsv4", name];
-    const { code, stdout } = await inspector.call("getent", args, { timeoutMs });
-    return code === 0 || code === NOT_FOUND ? { name, addresses: addressesIn(stdout) } : [];
+    const args = ["-e", GETHOSTBYNAME, "--", name];
+    const { code, stdout } = await inspector.call("perl", args, { timeoutMs });
+    return code === 0 ? { name, addresses: addressesIn(stdout) } : [];
   });
   const known = new Map(answers.map(({ name, addresses }) => [name, addresses]));
   return (name) => known.get(name) ?? null;
