@@ -92,7 +92,7 @@ async function setUp(): Promise<void> {
 }
 
 async function follow(...titles: readonly string[]): Promise<void> {
-  const { machines, machine } = site.cluster;
+  const { machines } = site.cluster;
   const sections = sectionsOf("docs/reference/pvfs2-heartbeat.md");
   for (const step of titles.flatMap((one) => sections.find(({ title }) => title === one)!.steps)) {
     if (step.kind === "command") await reader.run(step.on, step.command, step.want);
@@ -100,7 +100,7 @@ async function follow(...titles: readonly string[]): Promise<void> {
     else {
       for (const { name, root } of machines.values()) {
         if (name !== step.node)
-          copyFileSync(join(machine(step.node).root, step.path), join(root, step.path));
+          copyFileSync(join(machines.get(step.node)!.root, step.path), join(root, step.path));
       }
     }
   }
