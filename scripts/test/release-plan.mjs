@@ -33,8 +33,8 @@ export const SHARDS = {
   workloads: list("unit-resources databases watches resources agents harmless-commands"),
   replication: list("database-steps"),
   guests: list("guests application shutdown-order"),
-  storage: list("orangefs pvfs2-mount lustre manual-work"),
-  kernels: list("uml uml-kernel san nfs"),
+  storage: list("orangefs pvfs2-mount lustre manual-work shared-files"),
+  kernels: list("uml uml-kernel file-power-cuts san nfs"),
   drbd: list("drbd-steps"),
   operations: list(
     "administration nodes interfaces outside-clients on-call console rolling loopback",

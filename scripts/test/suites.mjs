@@ -54,6 +54,7 @@ const SEEDED_TESTS = [
   "libs/sim/src/device-sets/device-sets.property.test.ts",
   "libs/sim/src/isolation.test.ts",
   "libs/sim/src/scenario.test.ts",
+  "libs/sim/src/shared-files.test.ts",
   "libs/sim/src/unfencing.test.ts",
   "services/quorate/src/commands/access/roles.property.test.ts",
 ];
@@ -340,6 +341,9 @@ const SYSTEM = [
   machines("shutdown-order", "reboots with Docker, Podman and daemons that hang", 300, [
     "systemd/application/shutdown",
   ]),
+  machines("shared-files", "shared files: reboots, edits and a frozen disk", 300, [
+    "systemd/shared-files",
+  ]),
   machines("watches", "failures noticed between two monitors", 300, ["systemd/watches/*"]),
   machines("manual-work", "moves and mounts by hand, with a disk and nginx", 360, [
     "systemd/manual-work",
@@ -434,6 +438,9 @@ const SYSTEM = [
   },
   machines("databases", "redis, PostgreSQL and MariaDB", 900, ["databases/*"]),
   ownKernels("uml", "machines with a kernel of their own", 120, ["uml/machines/*"]),
+  ownKernels("file-power-cuts", "power cuts while shared files are written", 600, [
+    "uml/shared-files",
+  ]),
   ownKernels("uml-kernel", "the OOM killer, and the report of a real panic", 300, ["uml/kernel"]),
   ownKernels("nfs", "NFS on a shared disk, and an older setup", 900, [
     "uml/nfs/{older-setup,shared-disk}",

@@ -55,9 +55,7 @@ export class FileSync {
     this.#context = context;
     this.#attributes = attributes;
     this.#ports = ports;
-    const isShared = ({ path, version }: SharedFile): boolean =>
-      this.#readFiles().get(path)?.version === version;
-    this.#writer = new FileWriter(context.node, ports, isShared);
+    this.#writer = new FileWriter(context.node, ports, () => this.#readFiles());
   }
 
   get findings(): readonly Finding[] {

@@ -49,15 +49,15 @@ const ATTEMPTS_MAX = 3;
 export class FileWriter {
   readonly #node: NodeName;
   readonly #ports: WriterPorts;
-  readonly #isShared: (file: SharedFile) => boolean;
+  readonly #shared: () => ReadonlyMap<string, SharedFile>;
   /** Null until they are read, and after a failed write, which may have reached the disk. */
   #records: FileRecords | null = null;
 
-  /** `isShared` says whether the replica still has this version. */
-  constructor(node: NodeName, ports: WriterPorts, isShared: (file: SharedFile) => boolean) {
+  /** `shared` returns the files that the replica has now. */
+  constructor(node: NodeName, ports: WriterPorts, shared: () => ReadonlyMap<string, SharedFile>) {
     this.#node = node;
     this.#ports = ports;
-    this.#isShared = isShared;
+    this.#shared = shared;
   }
 
   /** Answers null if the version is no longer shared. */
@@ -86,7 +86,7 @@ export class FileWriter {
       let kept = record?.writing === undefined ? "" : keptBefore;
       if (decision !== "adopt") {
         yield* ask((onDone) => ports.catchUp(onDone));
-        if (!this.#isShared(file)) return null;
+        if (this.#shared().get(file.path)?.version !== file.version) return null;
         if (decision === "keepAndWrite") {
           const copy = yield* ask<string | null>((onDone) => ports.keep(file, found, onDone));
           if (copy === null) continue;
@@ -102,7 +102,9 @@ export class FileWriter {
   }
 
   *#record(path: string, record: FileRecord): Work<void> {
-    const records = new Map(this.#records).set(path, record);
+    const shared = this.#shared();
+    const others = [...(this.#records ?? [])].filter(([other]) => shared.has(other));
+    const records = new Map(others).set(path, record);
     this.#records = null;
     yield* ask((onDone) => this.#ports.saveRecords(records, onDone));
     this.#records = records;

@@ -6,6 +6,7 @@ import type { World } from "../world.ts";
 /** Returns the first file that is neither, or "" if there is none. */
 export function unsettledFile(world: World, replica: Replica): string {
   const files = [...sharedFiles(replica).values()];
+  if (files.length === 0) return "";
   for (const name of world.names.filter((one) => !world.witnesses.includes(one))) {
     const { contents, edits, records } = world.nodes.get(name)!.disk.files;
     const differing = files.filter(({ path, content }) => contents.get(path) !== content);

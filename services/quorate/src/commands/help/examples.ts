@@ -234,6 +234,13 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   },
   "network remove-link": { lines: ["backup"], pacemaker: "pcs cluster link delete" },
   "keys rotate": { lines: [""] },
+  "file push": {
+    lines: ["/etc/nginx/sites-available/shop", "/etc/shop/shop.conf --node node2 --mkdir"],
+  },
+  "file list": { lines: [""] },
+  "file diff": { lines: ["", "/etc/shop/shop.conf --node node2"] },
+  "file restore": { lines: ["/etc/shop/shop.conf --node node2"] },
+  "file forget": { lines: ["/etc/shop/shop.conf"] },
   "secret set": { lines: ["pdu"] },
   "secret list": { lines: [""] },
   "secret remove": { lines: ["pdu"] },

@@ -1,0 +1,87 @@
+/** Shared files reach a node before its resources start, and no local edit is lost. */
+import { fileDocument } from "@quorate/core";
+import { formatStoredFile, sharedFiles, withPush } from "@quorate/policy-engine";
+import { expect, test } from "vitest";
+import { clone } from "./directed/scripted-cib.ts";
+import { ScriptedSite } from "./directed/scripted-site.ts";
+import { NO_EXTRAS, runScenario } from "./scenario.ts";
+
+const SEEDS = process.env["QUORATE_TEST_ALL_SEEDS"] === "1" ? 40 : 4;
+const PATH = "/etc/shop.conf";
+
+function shop(witnesses: readonly string[] = []) {
+  const site = new ScriptedSite({ resources: clone("shop"), world: { witnesses } });
+  site.need("the clone", () => site.on("shop").length === 3 - witnesses.length);
+  const other = site.nodes.findLast((node) => node !== site.dc)!;
+  const content = () => other.disk.files.contents.get(PATH);
+  function push(text: string): void {
+    const present = sharedFiles(site.dc!.engine!.replica).get(PATH);
+    const pushed = { owner: "root", group: "root", mode: 0, makesDirectory: false, content: text };
+    const stored = formatStoredFile(withPush(present, pushed, text));
+    const expected = present?.version ?? 0;
+    site.send({ kind: "document", name: fileDocument(PATH), expected, text: stored });
+    site.run(5_000);
+  }
+  return { site, other, content, push };
+}
+
+test("a node that was off writes only the last version, before its first probe", () => {
+  const { site, other, content, push } = shop();
+  push("first");
+  other.powerOff();
+  push("second");
+  site.need("the reboot by the fencing", () => other.up);
+  other.powerOff();
+  site.run(30_000);
+  push("third");
+  const found = new Set<string | undefined>();
+  site.takesMs = ({ node }) => (node === other.name && found.add(content()), 50);
+  other.powerOn();
+  site.need("the start", () => site.on("shop").length === 3);
+  expect([...found]).toEqual(["third"]);
+});
+
+test("a restart without quorum writes nothing from the old log", () => {
+  const { site, other, content, push } = shop();
+  for (const text of ["first", "second", "third"]) push(text);
+  for (const node of site.nodes) node.powerOff();
+  // Without its record, the node would take any version for a first push
+  other.disk.files.records = new Map();
+  other.disk.files.contents.delete(PATH);
+  other.powerOn();
+  expect(site.within(30_000, () => content() !== undefined)).toBe(false);
+  for (const node of site.nodes) node.powerOn();
+  site.need("the file", () => content() !== undefined, 60_000, 1);
+  expect(content()).toBe("third");
+});
+
+test("a node that never reports its files holds its start for ten seconds, once", () => {
+  const { site, other, push } = shop();
+  other.reachableEngine!.tasks!.files.tick = () => {};
+  push("first");
+  const restartMs = (): number => {
+    site.meta("shop-clone", { "target-role": "Stopped" });
+    site.need("the stop", () => site.on("shop").length === 0);
+    const sinceMs = site.now;
+    site.meta("shop-clone", { "target-role": "Started" });
+    site.need("the other starts", () => site.on("shop").length >= 2, 2_000);
+    site.need("the last start", () => site.on("shop").length === 3);
+    return Math.floor((site.now - sinceMs) / 2_000) * 2_000;
+  };
+  expect([restartMs(), restartMs()]).toEqual([10_000, 0]);
+});
+
+test("a witness writes no file", () => {
+  const { site, push } = shop(["n3"]);
+  push("first");
+  expect(site.nodes.map(({ disk }) => disk.files.contents.size)).toEqual([1, 1, 0]);
+});
+
+test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
+  "edits, pushes and restores under random faults, seed %i",
+  { timeout: 120_000 },
+  (seed) => {
+    const options = { ...NO_EXTRAS, seed, sharedFiles: true, backgroundTasks: true };
+    expect(runScenario(options).violation).toBeNull();
+  },
+);
