@@ -83,7 +83,7 @@ async function follow(step: GuideStep): Promise<void> {
     await cluster.machine(step.node).powerOff();
   } else if (step.kind === "file") {
     const script = `cat > ${step.path} <<'QUORATE-END'\n${step.text}QUORATE-END`;
-    await Promise.all(nodes.map((node) => runAndMatch(node, script, "")));
+    await runAndMatch("node1", script, "");
   } else if (step.kind === "command") {
     const command = step.command.replaceAll(LUN_DIR.inGuide, LUN_DIR.here);
     const on = step.on === "each" ? nodes : [step.on];

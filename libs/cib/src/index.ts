@@ -68,7 +68,11 @@ export {
 } from "./xml/element.ts";
 export { withCanonicalCase } from "./schema/letter-case.ts";
 export { liveErrors, runtimeWarnings } from "./check/unsupported-features.ts";
-export { liveWarnings, repeatedLiveWarnings } from "./check/unimplemented-feature-warnings.ts";
+export {
+  BUILT_IN_DEVICES,
+  liveWarnings,
+  repeatedLiveWarnings,
+} from "./check/unimplemented-feature-warnings.ts";
 export { clusterOption, rankedSets, readNvpairs, setsByPrecedence } from "./nvpair.ts";
 export {
   defaultTimeoutMs,

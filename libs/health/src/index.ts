@@ -151,3 +151,4 @@ export {
   type RecoveryOutlook,
   nextTryText,
 } from "./services/recovery-outlook.ts";
+export { isLayoutWarning } from "./preflight/pvfs2-warnings.ts";

@@ -48,6 +48,7 @@ export {
 } from "./ordered-deletion.ts";
 export { renameObstacle } from "./rename-obstacle.ts";
 export type { Deletion, DeletionStep } from "./ordered-deletion.ts";
+export { currentWork } from "./live-cluster.ts";
 export type { LiveCluster } from "./live-cluster.ts";
 export type {
   Application,
@@ -93,7 +94,7 @@ export { metaMistakes } from "./set-attributes.ts";
 export { isConditional } from "./conditional-change.ts";
 export { undoMoveIntent } from "./moves.ts";
 export { survivorsOf } from "./surviving-members.ts";
-export { restartObstacle, temporaryStop, undoIntents } from "./temporary-stop.ts";
+export { TEMPORARY_STOP, restartObstacle, temporaryStop, undoIntents } from "./temporary-stop.ts";
 export { propertyNames } from "./set-properties.ts";
 export { promotionScores, promotionVeto } from "./promotion-scores.ts";
 export type { PromotionScores } from "./promotion-scores.ts";

@@ -63,7 +63,7 @@ export function checkNodeSetup(
     ...checks.flatMap((one) => one.findings),
   ].filter((one) => one.severity !== "advice" && !ofNames.has(one));
   return {
-    faults: [...new Set(findings.map(lineOf))],
+    faults: [...new Set(findings.map(findingLine))],
     nameFaults,
     layouts: setup.map(({ path, config }) => ({ path, layout: layoutOf(config) })),
   };
@@ -81,7 +81,7 @@ function fileOf({ parameters }: ClusterPart, name: string): string {
 }
 
 /** Has no line number, so that nodes whose files differ only in comments report the same. */
-function lineOf({ file, message, instead }: Finding): string {
+export function findingLine({ file, message, instead }: Finding): string {
   const remedy =
     instead.length === 0 ? "" : `. Set: ${instead.map((one) => one.trim()).join("; ")}`;
   return `${file === null ? "" : `${file}: `}${message}${remedy}`;

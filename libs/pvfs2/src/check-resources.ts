@@ -41,6 +41,13 @@ export function checkResources(
   };
 }
 
+const UNKNOWN_SERVER = "which is not in the PVFS2 configuration";
+
+/** True for the fault that a new server has until its configuration is shared. */
+export function isUnknownServerFault(fault: string): boolean {
+  return fault.endsWith(UNKNOWN_SERVER);
+}
+
 /**
  * Checks the resource's `alias` and `fsname` against the configuration. The agent uses these names
  * to query its server.
@@ -51,7 +58,7 @@ function checkDaemon(daemon: ClusterPart, config: Pvfs2Config): readonly Finding
   const alias = daemon.parameters.get("alias");
   const isKnown = config.includes.length > 0 || config.servers.some((one) => one.alias === alias);
   if (alias !== undefined && !isKnown) {
-    const message = `${daemon.id} starts the server ${alias}, which is not in the PVFS2 configuration`;
+    const message = `${daemon.id} starts the server ${alias}, ${UNKNOWN_SERVER}`;
     findings.push({ ...at, message, instead: [] });
   }
   const names = config.fileSystems.flatMap(({ name }) => name ?? []);

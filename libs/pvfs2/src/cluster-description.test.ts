@@ -1,3 +1,4 @@
+import { BUILT_IN_DEVICES } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { readDescription } from "./cluster-description.ts";
 
@@ -26,10 +27,11 @@ function problemsOf(value: unknown): string {
 test("reads a valid description and joins several outlets into one plug", () => {
   const read = readDescription(good);
   if (!read.ok) throw new Error(problemsOf(good));
-  const { port, fstype, servers, devices } = read.value;
+  const { fileSystems, devices } = read.value;
+  const { port, fstype, servers } = fileSystems[0]!;
   expect([port, fstype, servers[0]?.ip, servers[0]?.prefix]).toStrictEqual([
     3334,
-    "ext4",
+    null,
     "10.0.0.1",
     "24",
   ]);
@@ -45,7 +47,36 @@ const withDevice = (change: Readonly<Record<string, unknown>>): unknown => ({
   fenceDevices: [strip, { name: "bmc", agent: "fence_ipmilan", node: "n1", ...change }],
 });
 
+const withMore = (fileSystem: string, change: Readonly<Record<string, unknown>>): unknown => ({
+  ...good,
+  moreFileSystems: [{ fileSystem, servers: [{ ...server(7), node: "n1", ...change }] }],
+});
+
+test.each([...BUILT_IN_DEVICES, "fence_sbd", "external/sbd"])("accepts the driver %s", (agent) => {
+  expect(problemsOf(withDevice({ agent }))).toBe("");
+});
+
 test.each([
+  {
+    name: "a disk of another file system",
+    value: withMore("home", { metadata: { device: "/dev/d2", mount: "/san/m" } }),
+    want: /^moreFileSystems\.0\.servers\.0\.metadata\.device: "\/dev\/d2" is used twice$/,
+  },
+  {
+    name: "an address of another file system",
+    value: withMore("home", { address: "10.0.0.1/24" }),
+    want: /^moreFileSystems\.0\.servers\.0\.address: "10\.0\.0\.1" is used twice$/,
+  },
+  {
+    name: "two file systems of one name",
+    value: withMore("pvfs2-fs", {}),
+    want: /^moreFileSystems\.0\.fileSystem: "pvfs2-fs" is used twice$/,
+  },
+  {
+    name: "metadata that is mounted inside the data",
+    value: withServer({ metadata: { device: "/dev/m", mount: "/san/2/meta" } }),
+    want: /^servers\.1\.metadata\.mount: .* is inside \/san\/2/,
+  },
   {
     name: "an empty document",
     value: null,

@@ -3,7 +3,7 @@
  * holds handles from its ranges, so neither may change once a server has started.
  */
 import { type Result, err, ok } from "@quorate/core";
-import type { ClusterDescription } from "./cluster-description.ts";
+import { type FileSystemDescription, storageOf } from "./cluster-description.ts";
 import { aliasOf } from "./generate-cib.ts";
 import { handleRanges, rangesAbove } from "./handle-ranges.ts";
 import { type ConfOption, readConfText } from "./parse-conf.ts";
@@ -26,11 +26,11 @@ export interface FileSystemLayout {
 }
 
 /** The same description always gives the same layout, so that each node can generate it. */
-export function newLayout({ fileSystem, port, servers }: ClusterDescription): FileSystemLayout {
+export function newLayout({ name, port, servers }: FileSystemDescription): FileSystemLayout {
   const aliases = servers.map((server) => aliasOf(server, port));
   const { meta, data } = handleRanges(aliases.length);
   return {
-    id: String(identityOf([fileSystem, ...aliases].join(" "))),
+    id: String(identityOf([name, ...aliases].join(" "))),
     rootHandle: "1048576",
     meta: assign(aliases, meta),
     data: assign(aliases, data),
@@ -43,15 +43,15 @@ export function newLayout({ fileSystem, port, servers }: ClusterDescription): Fi
  * it. An added server gets an unused data range and no metadata range, as OrangeFS's FAQ describes.
  */
 export function keptLayout(
-  description: ClusterDescription,
+  description: FileSystemDescription,
   existing: ConfFile,
 ): Result<FileSystemLayout, readonly string[]> {
   const { servers, fileSystems, findings, includes } = readPvfs2Config([existing]);
   if (findings.length > 0) return err(findings.map(({ message }) => message));
   if (includes.length > 0) return err(["it includes other files, which are not read"]);
   const names = fileSystems.map(({ name }) => name ?? "(unnamed)").join(" and ");
-  if (names !== description.fileSystem) {
-    return err([`it defines ${names || "no file system"}; expected ${description.fileSystem}`]);
+  if (names !== description.name) {
+    return err([`it defines ${names || "no file system"}; expected ${description.name}`]);
   }
   const conflicts = servers.flatMap((server, at) => serverConflict(server, at, description) ?? []);
   if (conflicts.length > 0) return err(conflicts);
@@ -93,15 +93,15 @@ const EXTENT = /^\d{1,20}(?:-\d{1,20})?$/;
 function serverConflict(
   existing: Pvfs2Server,
   at: number,
-  { servers, port }: ClusterDescription,
+  { servers, port }: FileSystemDescription,
 ): string | null {
   const { alias } = existing;
   const position = servers.findIndex((server) => aliasOf(server, port) === alias);
   if (position < 0) return `${alias} is not in the description: its data would be unreachable`;
   if (position !== at) return `${alias} must remain servers[${at}]: add new servers at the end`;
-  const { mount } = servers[at]!;
+  const { data, meta } = storageOf(servers[at]!);
   const paths = pathsOf(existing).map(({ path }) => path);
-  const wanted = [`${mount}/data`, `${mount}/meta`].map(plainPath).join(" and ");
+  const wanted = [data, meta].map(plainPath).join(" and ");
   if (paths.join(" and ") === wanted) return null;
   return `${alias} has its storage in ${paths.join(" and ") || "an unknown place"}, not ${wanted}`;
 }

@@ -1,48 +1,48 @@
 /**
- * Generates the CIB for a PVFS2 file system: the fence devices, and one resource group per server
- * that holds its IP address, file system and daemon. The layout follows
+ * Generates the CIB for PVFS2 file systems: the fence devices, and one resource group per server
+ * that holds its IP address, disks and daemon. The layout follows
  * deploy/examples/pvfs2-ha.xml.
  */
 import { type XmlElement, makeElement, serializeXml } from "@quorate/cib";
 import {
   type ClusterDescription,
   type DeviceDescription,
+  type DiskDescription,
+  type FileSystemDescription,
   type ServerDescription,
+  canFence,
   nodesOf,
 } from "./cluster-description.ts";
-
-/** The path of the file system's configuration on every node. */
-export const CONF_PATH: string = "/etc/pvfs2/pvfs2-fs.conf";
 
 /**
  * Returns the CIB as XML. `pauseTolerance` is the value of the `pause-tolerance` property, such as
  * `3s`.
  */
 export function generateCib(description: ClusterDescription, pauseTolerance: string): string {
-  const { servers, devices } = description;
+  const { fileSystems, devices, notify } = description;
   const nodes = nodesOf(description);
   const levels = nodes.flatMap((node) => fencingLevels(node, devices));
   const topology = levels.length === 0 ? [] : [makeElement("fencing-topology", {}, levels)];
   const configuration = makeElement("configuration", {}, [
-    makeElement("crm_config", {}, [clusterOptions(pauseTolerance, nodes.length)]),
+    makeElement("crm_config", {}, [
+      pairs(
+        "cluster_property_set",
+        "cib-bootstrap-options",
+        clusterOptions(pauseTolerance, nodes.length),
+      ),
+    ]),
     makeElement(
       "nodes",
       {},
       nodes.map((uname) => makeElement("node", { id: uname, uname, type: "member" })),
     ),
     makeElement("resources", {}, [
-      ...servers.map((server, at) => serverGroup(server, at, description)),
+      ...fileSystems.flatMap((one) => one.servers.map((_, at) => serverGroup(one, at, notify))),
       ...devices.map((device) => fenceDevice(device, nodes)),
     ]),
     makeElement("constraints", {}, [
-      ...servers.map(({ node }, at) => {
-        const id = `run_server${at}`;
-        return makeElement("rsc_location", { id, rsc: `server${at}`, node, score: HOME_SCORE });
-      }),
-      ...devices.filter(isBmc).map(({ name, nodes: [own = ""] }) => {
-        const id = `${name}-elsewhere`;
-        return makeElement("rsc_location", { id, rsc: name, node: own, score: "-INFINITY" });
-      }),
+      ...fileSystems.flatMap((one) => one.servers.map((_, at) => homeConstraint(one, at))),
+      ...devices.filter(isBmc).map(bmcConstraint),
     ]),
     ...topology,
     makeElement("rsc_defaults", {}, [
@@ -56,6 +56,11 @@ export function generateCib(description: ClusterDescription, pauseTolerance: str
 /** Returns the server's alias in the file system's configuration. */
 export function aliasOf({ name }: ServerDescription, port: number): string {
   return `${name}_tcp${port}`;
+}
+
+/** Returns the id of each server's PVFS2 resource. */
+export function daemonsOf({ idPrefix, servers }: FileSystemDescription): readonly string[] {
+  return servers.map((_, at) => `${idPrefix}${at}_daemon`);
 }
 
 const VERSION = {
@@ -77,11 +82,28 @@ const HEAD = `<!--
  * The score of a server's preference for its usual node. The score is lower than the stickiness, so
  * that a server is not interrupted a second time just to move back.
  */
-const HOME_SCORE = "100";
-const STICKINESS = "200";
+export const HOME_SCORE = "100";
+export const STICKINESS = "200";
 
-function clusterOptions(pauseTolerance: string, nodeCount: number): XmlElement {
-  return pairs("cluster_property_set", "cib-bootstrap-options", {
+export function homeConstraint(fileSystem: FileSystemDescription, at: number): XmlElement {
+  const [rsc, { node }] = [`${fileSystem.idPrefix}${at}`, fileSystem.servers[at]!];
+  return makeElement("rsc_location", { id: `run_${rsc}`, rsc, node, score: HOME_SCORE });
+}
+
+export function bmcConstraint({ name, nodes: [node = ""] }: DeviceDescription): XmlElement {
+  return makeElement("rsc_location", {
+    id: `${name}-elsewhere`,
+    rsc: name,
+    node,
+    score: "-INFINITY",
+  });
+}
+
+export function clusterOptions(
+  pauseTolerance: string,
+  nodeCount: number,
+): Readonly<Record<string, string>> {
+  return {
     "symmetric-cluster": "true",
     "no-quorum-policy": "freeze",
     "stonith-enabled": "true",
@@ -91,7 +113,7 @@ function clusterOptions(pauseTolerance: string, nodeCount: number): XmlElement {
     ...(nodeCount === 2 ? { "two-node": "true" } : {}),
     // After a failover, `balanced` places the lost node's group on a node that runs no group yet
     "placement-strategy": "balanced",
-  });
+  };
 }
 
 interface Operation {
@@ -122,28 +144,24 @@ const NOTIFY_OPERATIONS: Operations = {
   monitor: { timeout: "20s", interval: "60s" },
 };
 
-function serverGroup(
-  server: ServerDescription,
+export function serverGroup(
+  { name: fileSystem, fstype, port, servers, confPath, idPrefix }: FileSystemDescription,
   at: number,
-  { fileSystem, fstype, port, notify }: ClusterDescription,
+  notify: boolean,
 ): XmlElement {
-  const { ip, device, mount } = server;
-  const id = `server${at}`;
+  const server = servers[at]!;
+  const { ip, metadata } = server;
+  const id = `${idPrefix}${at}`;
   const alarm = { firsthost: server.node, fsname: fileSystem, title: id };
   return makeElement("group", { id }, [
     address(`${id}_address`, server),
-    // `san_check` never writes, so a full disk moves nothing
-    agent(
-      `${id}_fs`,
-      "Filesystem",
-      { device, directory: mount, fstype, san_check: "true" },
-      MOUNT_OPERATIONS,
-    ),
+    disk(`${id}_fs`, server, fstype),
+    ...(metadata === null ? [] : [disk(`${id}_metadata`, metadata, fstype)]),
     agent(
       `${id}_daemon`,
       "PVFS2",
       {
-        fsconfig: CONF_PATH,
+        fsconfig: confPath,
         alias: aliasOf(server, port),
         ip,
         port: String(port),
@@ -154,6 +172,12 @@ function serverGroup(
     // As the last member it delays no server, and adding it restarts none
     ...(notify ? [agent(`${id}_notify`, "PVFS2-notify", alarm, NOTIFY_OPERATIONS)] : []),
   ]);
+}
+
+/** `san_check` never writes, so a full disk moves nothing. */
+function disk(id: string, { device, mount }: DiskDescription, fstype: string | null): XmlElement {
+  const parameters = { device, directory: mount, fstype: fstype ?? "ext4", san_check: "true" };
+  return agent(id, "Filesystem", parameters, MOUNT_OPERATIONS);
 }
 
 function address(id: string, { ip, prefix }: ServerDescription): XmlElement {
@@ -180,8 +204,8 @@ function agent(
   ]);
 }
 
-function isBmc({ outlets }: DeviceDescription): boolean {
-  return outlets === null;
+export function isBmc({ outlets, nodes }: DeviceDescription): boolean {
+  return outlets === null && nodes.length > 0;
 }
 
 /**
@@ -189,10 +213,13 @@ function isBmc({ outlets }: DeviceDescription): boolean {
  * than its own. Every fence device gets the lowest priority, so that a node with only fence devices
  * counts as an idle spare.
  */
-function fenceDevice(device: DeviceDescription, nodes: readonly string[]): XmlElement {
+export function fenceDevice(device: DeviceDescription, nodes: readonly string[]): XmlElement {
   const { name: id, agent: type, parameters, outlets, nodes: fed } = device;
   const map = [...(outlets ?? [])].map(([node, plug]) => `${node}:${escapePlug(plug)}`).join(";");
-  const hosts = outlets === null ? { pcmk_host_list: fed.join(" ") } : { pcmk_host_map: map };
+  const hosts = {
+    ...(isBmc(device) && { pcmk_host_list: fed.join(" ") }),
+    ...(outlets !== null && { pcmk_host_map: map }),
+  };
   const last = { priority: "-1" };
   const meta = isBmc(device) ? [pairs("meta_attributes", `${id}-meta`, last)] : [];
   const primitive = makeElement("primitive", { id, class: "stonith", type }, [
@@ -220,13 +247,17 @@ function escapePlug(plug: string): string {
 /**
  * Builds a node's fencing levels; a node with one device needs no levels. The BMC is tried first,
  * because it is quicker. All PDUs share one level, because each PDU feeds one of the node's power
- * supplies and all supplies must be switched off.
+ * supplies and all supplies must be switched off. SBD is the slowest, and comes last.
  */
-function fencingLevels(node: string, devices: readonly DeviceDescription[]): readonly XmlElement[] {
-  const own = devices.filter(({ nodes }) => nodes.includes(node));
+export function fencingLevels(
+  node: string,
+  devices: readonly DeviceDescription[],
+): readonly XmlElement[] {
+  const own = devices.filter((device) => canFence(device, node));
   if (own.length < 2) return [];
-  const strips = own.filter((device) => !isBmc(device)).map(({ name }) => name);
-  const ways = [...own.filter(isBmc).map(({ name }) => [name]), strips];
+  const strips = own.filter(({ outlets }) => outlets !== null).map(({ name }) => name);
+  const disks = own.filter(({ nodes }) => nodes.length === 0).map(({ name }) => [name]);
+  const ways = [...own.filter(isBmc).map(({ name }) => [name]), strips, ...disks];
   return ways
     .filter((names) => names.length > 0)
     .map((names, at) => {
@@ -236,7 +267,11 @@ function fencingLevels(node: string, devices: readonly DeviceDescription[]): rea
     });
 }
 
-function pairs(name: string, id: string, values: Readonly<Record<string, string>>): XmlElement {
+export function pairs(
+  name: string,
+  id: string,
+  values: Readonly<Record<string, string>>,
+): XmlElement {
   const own = Object.entries(values).map(([key, value]) =>
     makeElement("nvpair", { id: `${id}-${key}`, name: key, value }),
   );

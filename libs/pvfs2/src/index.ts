@@ -1,20 +1,32 @@
 export { checkPvfs2 } from "./check-pvfs2.ts";
 export type { ClusterFacts, Pvfs2Check } from "./check-pvfs2.ts";
-export { checkNodeSetup, readSetup, setupFilesOf } from "./check-node-setup.ts";
+export { checkNodeSetup, findingLine, readSetup, setupFilesOf } from "./check-node-setup.ts";
 export type { SetupConfig } from "./check-node-setup.ts";
 export { hostNamesOf } from "./check-host-names.ts";
 export type { AddressesOf } from "./check-host-names.ts";
-export { fileSystemsOfServers, mountPointsOf, twinsOf } from "./related-resources.ts";
+export { fileSystemsOfServers, mountPointsOf, twinsOf, usersOf } from "./related-resources.ts";
 export type { FailoverTime } from "./check-retries.ts";
 export { clusterParts } from "./cib-resources.ts";
 export type { Finding, Severity } from "./finding.ts";
 export { readPvfs2Config } from "./pvfs2-config.ts";
-export { readDescription, nodesOf } from "./cluster-description.ts";
-export type { ClusterDescription } from "./cluster-description.ts";
+export {
+  CONF_PATH,
+  disksOf,
+  mountSourceOf,
+  nodesOf,
+  readDescription,
+} from "./cluster-description.ts";
+export type { ClusterDescription, FileSystemDescription } from "./cluster-description.ts";
 export { EXAMPLE_DESCRIPTION } from "./example-description.ts";
 export type { FieldProblem } from "./field-reader.ts";
-export { CONF_PATH, generateCib } from "./generate-cib.ts";
-export { generateConf } from "./generate-conf.ts";
+export { daemonsOf, generateCib } from "./generate-cib.ts";
+export { extendedConf, generateConf, withLastingRetries } from "./generate-conf.ts";
+export { planFileSystem } from "./plan-file-system.ts";
+export type { FileSystemPlan } from "./plan-file-system.ts";
+export { planSite } from "./plan-site.ts";
+export type { SitePlan } from "./site-draft.ts";
+export { isUnknownServerFault } from "./check-resources.ts";
+export { heldServers, holdIntents, releaseIntents } from "./server-holds.ts";
 export { droppedOptions, keptLayout, newLayout } from "./file-system-layout.ts";
 export type { FileSystemLayout } from "./file-system-layout.ts";
 export type { ConfFile, Pvfs2Config } from "./pvfs2-config.ts";

@@ -1,6 +1,26 @@
 /** Finds the resources around a PVFS2 server. */
 import type { Cib } from "@quorate/cib";
 import { type ClusterPart, clusterParts } from "./cib-resources.ts";
+import type { Pvfs2Config } from "./pvfs2-config.ts";
+
+/**
+ * Returns the PVFS2 resources that read a configuration, which may be a copy under any name: those
+ * with the `fsconfig` of its servers. If none is recognised, returns all.
+ */
+export function usersOf(cib: Pick<Cib, "root">, config: Pvfs2Config): readonly string[] {
+  const { daemons } = clusterParts(cib);
+  const aliased = daemons.filter(({ parameters }) =>
+    config.servers.some(({ alias }) => alias === parameters.get("alias")),
+  );
+  const named = aliased.filter(({ parameters }) =>
+    config.fileSystems.some(({ name }) => name === parameters.get("fsname")),
+  );
+  const pathOf = ({ parameters }: ClusterPart): string | undefined => parameters.get("fsconfig");
+  const paths = (named.length > 0 ? named : aliased).map(pathOf);
+  return daemons.flatMap((one) =>
+    paths.length === 0 || paths.includes(pathOf(one)) ? one.id : [],
+  );
+}
 
 /**
  * Returns the mount points of the file systems that move with a server, in CIB order. A server that

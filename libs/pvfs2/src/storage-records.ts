@@ -92,7 +92,10 @@ export function judgeStorage(
   );
 }
 
-function keysOf({ id, parameters }: ClusterPart): readonly string[] {
+export function keysOf({
+  id,
+  parameters,
+}: Pick<ClusterPart, "id" | "parameters">): readonly string[] {
   const address = `${parameters.get("ip") ?? ""}:${parameters.get("port") || "3334"}`;
   return /^[\w.-]+:\d+$/.test(address) ? [id, address] : [id];
 }

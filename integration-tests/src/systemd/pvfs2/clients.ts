@@ -17,6 +17,8 @@ export interface ClientOptions {
   readonly program: string;
   /** The directory for mount points and logs. */
   readonly dir: string;
+  /** Default: the guide's first file system. */
+  readonly source?: string;
 }
 
 export interface Write {
@@ -87,9 +89,10 @@ interface Mount {
   readonly remove: () => void;
 }
 
-async function mount({ program, dir }: ClientOptions): Promise<Mount> {
+async function mount(options: ClientOptions): Promise<Mount> {
+  const { program, dir, source = "tcp://virtualnode1:3334/pvfs2-fs" } = options;
   const path = mkdtempSync(join(dir, "client-"));
-  const args = [path, "-f", "-o", "fs_spec=tcp://virtualnode1:3334/pvfs2-fs"];
+  const args = [path, "-f", "-o", `fs_spec=${source}`];
   const client = spawn(program, args, {
     stdio: ["ignore", "ignore", openSync(`${path}.log`, "w")],
   });

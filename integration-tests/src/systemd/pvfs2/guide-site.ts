@@ -1,5 +1,5 @@
-/** The five machines, the PDU and the SAN of docs/recipes/pvfs2.md. */
-import { copyFileSync, writeFileSync } from "node:fs";
+/** The machines, the PDU and the SAN of docs/recipes/pvfs2.md. */
+import { appendFileSync, copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { startPduEmulator } from "@quorate/fixtures/pdu-emulator";
 import type { Cleanups } from "../../testbed/cleanups.ts";
@@ -11,28 +11,35 @@ import { DROP_UNWRITTEN, LABEL, type Lun, makeLun } from "./luns.ts";
 
 export interface GuideSite {
   readonly cluster: ObservedCluster;
-  /** The fifth and the sixth, which is larger, are unused. */
+  /** Only the first four are in use at the beginning. The sixth is larger. */
   readonly luns: readonly Lun[];
   /** The machines that the PDU has switched off, in order. */
   readonly switchedOff: readonly string[];
   /** Types the sections of the guide that have these titles. */
   follow(...titles: readonly string[]): Promise<void>;
+  /** Boots the next machine, and installs the programs. It has not joined. */
+  addMachine(name: string): Promise<void>;
   /** Switches an outlet at the PDU's front panel. */
   setOutlet(node: string, isOn: boolean): Promise<void>;
 }
 
-/** Boots the machines. `programs` are the files to install in /usr/sbin, by name. */
+const FIRST_MACHINES = 5;
+
+/**
+ * Boots five machines. `programs` are the files to install in /usr/sbin, by name. `later` is the
+ * number of machines that stay off until they are added.
+ */
 export async function startGuideSite(
   programs: Readonly<Record<string, string>>,
   cleanups: Cleanups,
+  { later = 0 }: { readonly later?: number } = {},
 ): Promise<GuideSite> {
-  const cluster = observe(await makeSystemdMachines({ machines: 5 }));
+  const cluster = observe(await makeSystemdMachines({ machines: FIRST_MACHINES + later }));
   cleanups.push(() => cluster.close());
   const machines = [...cluster.machines.values()];
-  const luns = [
-    ...machines.map((_, at) => makeLun(cluster.dir, at + 1)),
-    makeLun(cluster.dir, machines.length + 1, "3G"),
-  ];
+  const luns = [1, 2, 3, 4, 5, 6, 7, 8].map((at) =>
+    makeLun(cluster.dir, at, at === 6 ? "3G" : "2G"),
+  );
   cleanups.push(...luns.map((lun) => () => lun.remove()));
   const switchedOff: string[] = [];
   const pdu = await startPduEmulator({
@@ -51,26 +58,31 @@ export async function startGuideSite(
     },
   });
   cleanups.push(() => pdu.close());
-  const writeOnAll = (path: string, text: string): void => {
-    for (const { root } of machines) writeFileSync(join(root, path), text);
-  };
-  await Promise.all(machines.map((machine) => machine.powerOn()));
-  writeOnAll("etc/tmpfiles.d/luns.conf", luns.map(({ deviceFiles }) => deviceFiles).join(""));
-  for (const machine of machines) {
+  const booted = new Map<string, (typeof machines)[number]>();
+  const addMachine = async (name: string): Promise<void> => {
+    const machine = cluster.machine(name);
+    await machine.powerOn();
+    const deviceFiles = luns.map((lun) => lun.deviceFiles).join("");
+    writeFileSync(join(machine.root, "etc/tmpfiles.d/luns.conf"), deviceFiles);
     await machine.must("systemd-tmpfiles --create luns.conf");
-    for (const [name, file] of Object.entries(programs))
-      copyFileSync(file, join(machine.root, "usr/sbin", name));
-  }
-  const reader = makePageReader(cluster.machines);
+    for (const [program, file] of Object.entries(programs))
+      copyFileSync(file, join(machine.root, "usr/sbin", program));
+    booted.set(name, machine);
+  };
+  await Promise.all(machines.slice(0, FIRST_MACHINES).map(({ name }) => addMachine(name)));
+  const reader = makePageReader(booted);
   const sections = sectionsOf("docs/recipes/pvfs2.md");
   return {
     cluster,
     luns,
     switchedOff,
+    addMachine,
     async follow(...titles) {
       const steps = titles.flatMap((title) => sections.find((one) => one.title === title)!.steps);
       for (const step of steps) {
-        if (step.kind === "file") writeOnAll(step.path, adapted(step.text));
+        // The guide writes its one file on node1, and later appends to it
+        if (step.kind === "file")
+          appendFileSync(join(cluster.machine("node1").root, step.path), adapted(step.text));
         if (step.kind === "command") await reader.run(step.on, adapted(step.command), step.want);
       }
     },

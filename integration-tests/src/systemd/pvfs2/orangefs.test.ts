@@ -21,14 +21,17 @@ const PREFIX = process.env["PVFS2_PREFIX"] ?? "";
 const NODES = ["node1", "node2", "node3", "node4", "node5"];
 const HOMES = NODES.slice(0, 4);
 const CONF = "/etc/pvfs2/pvfs2-fs.conf";
+const APPLY = "pvfs2 apply cluster.yaml";
 const CASE_MS = 25 * 60_000;
 const SLOWLY = { timeout: 180_000, interval: 1_000 };
 
 const cleanups: Cleanups = [];
 /** The files that were intact after their own case. */
 const intact: string[] = [];
+const intactOfScratch: string[] = [];
 let site: GuideSite;
 let clients: ClientOptions;
+let scratch: ClientOptions;
 let trials = 0;
 let offMark = 0;
 
@@ -46,6 +49,7 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
     await cutPower(1);
     await site.follow("A failover");
     await whileWriting("no fault", () => healthy());
+    expect(await holder(1), "no server fails back").toBe("node5");
   });
 
   test.each([0, 2, 3])("the node of server%i loses its power", async (server) => {
@@ -420,19 +424,135 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
     });
   });
 
-  test("a fifth server takes data of new files", async () => {
-    const fifth = `{ node: node5, name: virtualnode5, address: 10.77.0.105/24, device: LABEL=${LABEL}5, mount: /san/5 }`;
-    await on("node1", `mkfs.ext4 -qF -L ${LABEL}5 /dev/mapper/lun5`);
-    await onAll(`set -e; echo 10.77.0.105 virtualnode5 >>/etc/hosts
-      sed -i 's|^spares:.*|  - ${fifth}|' cluster.yaml
-      quorate pvfs2 generate cluster.yaml --output-dir grown`);
-    for (const server of HOMES.keys()) await quorate(`resource disable server${server}`);
-    await idle();
-    await onAll(`cp grown/pvfs2-fs.conf ${CONF}`);
-    await quorate("cib replace --force grown/cib.xml");
-    await healthy();
-    await whileWriting("power cut of a fifth server", () => cutPower(4));
-    expect(await on(await holder(4), "find /san/5/data -name '*.bstream' -size +1")).not.toBe("");
+  describe("growth", () => {
+    const daemonStarts = (mark: number): string[] =>
+      Object.keys(effectsSince(site.cluster, mark).starts).filter((id) => id.endsWith("_daemon"));
+
+    const applyOnSecond = async (options = ""): Promise<string> => {
+      const description = await on("node1", "cat cluster.yaml");
+      return on("node2", `echo '${description}' | quorate pvfs2 apply - ${options} 2>&1 || true`);
+    };
+
+    test("a cluster from generate is adopted without a restart, from the right file", async () => {
+      await quorate(`file forget ${CONF}`);
+      await quorate("pvfs2 generate cluster.yaml --output-dir generated");
+      await quorate("cib replace --force generated/cib.xml");
+      await idle();
+      const mark = site.cluster.events.mark();
+      await whileWriting("adoption", async () => {
+        await on("node2", `mv ${CONF} right.conf`);
+        expect(await applyOnSecond()).toContain("would get a new id");
+        await on("node2", `sed 's/ID .*/ID 7/' right.conf >${CONF}`);
+        expect(await applyOnSecond()).toContain("has other servers, paths or handles");
+        await on("node2", `(cat right.conf; echo '# mine') >${CONF}`);
+        expect(await applyOnSecond()).toContain("restart them all");
+      });
+      expect(await on("node1", `tail -n 1 ${CONF}`)).toBe("# mine\n");
+      expect(effectsSince(site.cluster, mark).starts).toEqual({});
+      for (const server of HOMES.keys()) await quorate(`resource restart server${server}_daemon`);
+    });
+
+    test("a spare and a second file system are added under writers", async () => {
+      await quorate("resource update server2_daemon check_timeout=7");
+      await idle();
+      const mark = site.cluster.events.mark();
+      const pids = () => Promise.all(HOMES.map(async (_, at) => pidOf(at, await holder(at))));
+      const before = await pids();
+      await whileWriting("spare and second file system", async () => {
+        await site.addMachine("node6");
+        await on(
+          "node6",
+          `echo '${await on("node1", "grep virtualnode /etc/hosts")}' >>/etc/hosts`,
+        );
+        await on("node6", /quorate join .*/.exec(await quorate("token create"))![0]);
+        NODES.push("node6");
+        await on("node1", "sed -i 's/node5]/node5, node6]/; s/node5: 5/&, node6: 6/' cluster.yaml");
+        console.log(await quorate(`${APPLY} 2>&1`));
+        await site.follow("Adding a file system");
+      });
+      expect(await pids()).toEqual(before);
+      expect(daemonStarts(mark)).toEqual(["scratch_server0_daemon"]);
+      expect(await quorate("configure show server2_daemon")).toContain("check_timeout=7");
+      expect(await quorate(`${APPLY} 2>&1`)).toMatch(/^No changes needed\n/);
+      for (const conf of [CONF, "/etc/pvfs2/pvfs2-fs-scratch.conf"])
+        await on("node6", `quorate cib query | quorate pvfs2 check --strict ${conf} --cib -`);
+      console.log(await quorate("readiness"));
+    });
+
+    test("servers of both file systems fail over, and the new spare can be fenced", async () => {
+      const id = "scratch_server0";
+      await quorate(`resource move ${id} node6`);
+      await idle();
+      await quorate(`resource clear ${id}`);
+      const cut = async (): Promise<void> => {
+        await site.setOutlet("node6", false);
+        await expect
+          .poll(() => quorate("status -1"), SLOWLY)
+          .toMatch(/scratch_server0_daemon.*Started node[1-5]/);
+      };
+      await whileWriting("power cut of the second file system", cut, { of: scratch });
+      const [node] = (await site.cluster.status()).resources.find((one) => one.id === id)!.nodes;
+      expect(await on(node!, "ls -d /san/7/* /san/8/* | grep -v lost")).toBe(
+        "/san/7/data\n/san/8/meta\n",
+      );
+      expect(new Set(switchedOff())).toEqual(new Set(["node6"]));
+    });
+
+    test("a fifth server needs a formatted disk and one outage, and takes new data", async () => {
+      const fifth = `{ node: node5, name: virtualnode5, address: 10.77.0.105/24, device: LABEL=${LABEL}5, mount: /san/5 }`;
+      await onAll("echo 10.77.0.105 virtualnode5 >>/etc/hosts");
+      await on("node1", `sed -i 's|^spares:.*|  - ${fifth}\\nspares: [node6]|' cluster.yaml`);
+      await on("node1", `wipefs -aq /dev/mapper/lun5; cp ${CONF} old.conf`);
+      const mark = site.cluster.events.mark();
+      expect(await quorate(`${APPLY} 2>&1 || true`)).toMatch(/UNMOUNT[^]*nothing was changed/);
+      const failed = await quorate(`${APPLY} --yes 2>&1 || true`);
+      console.log(failed);
+      expect(failed).toContain("server4_fs did not start");
+      await on("node1", `cmp old.conf ${CONF}; mkfs.ext4 -qF -L ${LABEL}5 /dev/mapper/lun5`);
+      expect(daemonStarts(mark)).toEqual([]);
+
+      await quorate("resource disable server3");
+      await site.setOutlet("node6", false);
+      await idle();
+      // The command dies somewhere in the outage, and another node finishes it
+      await on(
+        "node1",
+        `quorate ${APPLY} --yes >said 2>&1 &
+        timeout 300 sh -c 'until grep -q "Stopping all" said; do sleep 0.1; done'
+        sleep 0.7; kill -KILL $!`,
+      );
+      const finished = await applyOnSecond("--yes");
+      console.log(finished);
+      expect(finished).toContain("Clients mount");
+      await idle();
+      expect(
+        daemonStarts(mark)
+          .filter((id) => id.startsWith("server"))
+          .toSorted(),
+      ).toEqual([0, 1, 2, 4].map((at) => `server${at}_daemon`));
+      await quorate("resource enable server3");
+      await repair();
+      expect(await on("node6", `cat ${CONF}`)).toContain(`Alias ${aliasOf(4)}`);
+      await whileWriting("power cut of a fifth server", () => cutPower(4));
+      expect(await on(await holder(4), "find /san/5/data -name '*.bstream' -size +1")).not.toBe("");
+    });
+
+    test("a node with the file of before starts no server", async () => {
+      const taken = await holder(0);
+      const node = NODES.find((one) => one !== taken)!;
+      await on(node, `echo '${await on("node1", "cat old.conf")}' >${CONF}`);
+      try {
+        await quorate(`resource move server0 ${node}`).catch(() => undefined);
+        await idle();
+        expect(await holder(0)).not.toBe(node);
+        expect(await quorate("status -1")).toContain("it has 4 of 5 servers");
+        expect(await readiness()).toContain("it has 4 of 5 servers");
+        expect(await quorate(`${APPLY} 2>&1`)).toContain(`${node} keeps its local change`);
+      } finally {
+        await quorate("resource clear server0");
+        await quorate(`file restore ${CONF}`);
+      }
+    });
   });
 
   test("a server that has moved to a larger LUN never returns to the old one", async () => {
@@ -487,7 +607,7 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
       // OrangeFS logs a failed sync, and acknowledges the write all the same
       excuseLaterWrites();
       site.luns[3]!.setDead(true);
-      await expect.poll(() => failedStarts("server3_fs"), SLOWLY).toHaveLength(5);
+      await expect.poll(() => failedStarts("server3_fs"), SLOWLY).toHaveLength(NODES.length);
       const [noticed] = site.cluster.events.find({ after: mark, type: "resource.failed" });
       console.log(`after ${noticed!.atMs - beganMs} ms: ${noticed!.message}`);
       expect(await conditions()).toContain("pvfs2-disk");
@@ -498,8 +618,9 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
   });
 
   test("the files of all cases are still intact", async () => {
-    console.log(`reading ${intact.length} files`);
+    console.log(`reading ${intact.length} and ${intactOfScratch.length} files`);
     expect(await readBack(clients, intact)).toEqual([]);
+    if (intactOfScratch.length > 0) expect(await readBack(scratch, intactOfScratch)).toEqual([]);
   });
 
   test("accept-disk lets a server start on a formatted disk", async () => {
@@ -514,27 +635,33 @@ async function setUp(): Promise<void> {
     "pvfs2-server": join(PREFIX, "sbin/pvfs2-server"),
     "pvfs2-check-server": join(PREFIX, "bin/pvfs2-check-server"),
   };
-  site = await startGuideSite(programs, cleanups);
+  site = await startGuideSite(programs, cleanups, { later: 1 });
   clients = { program: join(PREFIX, "bin/pvfs2fuse"), dir: site.cluster.dir };
+  scratch = { ...clients, source: "tcp://scratch1:3334/scratch" };
   const hosts = join(site.cluster.dir, "hosts");
   const lines = NODES.map((node, at) => `10.77.0.${101 + at} virtual${node}\n`);
-  writeFileSync(hosts, [readFileSync("/etc/hosts", "utf8"), ...lines].join("\n"));
+  writeFileSync(
+    hosts,
+    [readFileSync("/etc/hosts", "utf8"), ...lines, "10.77.0.111 scratch1\n"].join("\n"),
+  );
   mustRun("mount", ["--bind", hosts, "/etc/hosts"]); // the run has its own mount namespace
   cleanups.push(() => void mustRun("umount", ["/etc/hosts"]));
-  await site.follow("Create the cluster", "Describe the file system");
+  await site.follow("Create the cluster", "Describe the file system", "Start the servers");
   const seconds = process.env["PVFS2_CLIENT_TIMEOUT"];
-  if (seconds !== undefined) await onAll(`sed -i '/ClientJob/s/[0-9]*$/${seconds}/' ${CONF}`);
-  await site.follow("Start the servers");
+  if (seconds === undefined) return;
+  await on("node1", `sed -i '/ClientJob/s/[0-9]*$/${seconds}/' ${CONF}; quorate file push ${CONF}`);
+  for (const server of HOMES.keys()) await quorate(`resource restart server${server}_daemon`);
 }
 
 /** Prints what the clients saw. Fails if one does not recover, or an acknowledged file is wrong. */
 async function whileWriting(
   title: string,
   fault: (excuseLaterWrites: () => void) => Promise<unknown>,
+  { of = clients }: { readonly of?: ClientOptions } = {},
 ): Promise<void> {
   trials += 1;
   const mark = site.cluster.events.mark();
-  const writers = await Promise.all([1, 2, 3].map((at) => startWriter(clients, `${trials}-${at}`)));
+  const writers = await Promise.all([1, 2, 3].map((at) => startWriter(of, `${trials}-${at}`)));
   const stuck = async () => (await Promise.all(writers.map((one) => one.progress()))).join("");
   let required: readonly string[] | undefined;
   const excuseLaterWrites = (): void => {
@@ -550,8 +677,10 @@ async function whileWriting(
   }
   const writes = writers.flatMap((writer) => writer.writes);
   const names = acknowledged(writes);
-  const damaged = await readBack(clients, names);
-  intact.push(...names.filter((name) => !damaged.some((line) => line.startsWith(`${name}:`))));
+  const damaged = await readBack(of, names);
+  (of === scratch ? intactOfScratch : intact).push(
+    ...names.filter((name) => !damaged.some((line) => line.startsWith(`${name}:`))),
+  );
   const starts = site.cluster.events.find({ after: mark, type: "resource.started" });
   const figures = {
     acknowledged: names.length,

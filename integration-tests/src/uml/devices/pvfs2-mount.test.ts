@@ -135,9 +135,8 @@ async function follow(...titles: readonly string[]): Promise<void> {
 /** Shrinks the guide to two servers and the spare node3, because five kernels overload two cores. */
 function adapted(text: string): string {
   return text
-    .replaceAll(/.*(?:node: node[34]|server3_daemon).*\n/g, "")
+    .replaceAll(/.*node: node[34].*\n/g, "")
     .replace(", node4: 4, node5: 5", "")
-    .replace("4 servers on 5", "2 servers on 3")
     .replace("node5", "node3")
     .replace(/^quorate (?:init|join).*/, "$& --single-process")
     .replace("/dev/mapper/", "/dev/")

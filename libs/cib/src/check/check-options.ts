@@ -28,6 +28,8 @@ interface Names {
 }
 
 const NONE: ReadonlySet<string> = new Set();
+/** Only `quorate pvfs2 apply` sets this meta attribute: see libs/pvfs2/src/server-holds.ts. */
+const PVFS2_HELD = "pvfs2-held";
 const CLUSTER: Names = {
   what: "cluster option",
   known: CLUSTER_OPTIONS,
@@ -91,7 +93,7 @@ export function checkOptionSet(position: Position, check: OptionCheck): void {
 
 function checkOption(position: Position, names: Names, check: OptionCheck): void {
   const name = attribute(position.element, "name");
-  if (name === null) return;
+  if (name === null || (names === RESOURCE && name === PVFS2_HELD)) return;
   const kind = Object.hasOwn(names.known, name) ? names.known[name]?.kind : undefined;
   if (kind === undefined) {
     // Sites and agents keep values of their own here, such as a comment

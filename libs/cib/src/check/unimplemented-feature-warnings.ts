@@ -107,7 +107,7 @@ function externalAgentGap(resource: XmlElement): string | null {
 }
 
 /** Fence device types built into the fencing-gateway. */
-const BUILT_IN_DEVICES: ReadonlySet<string> = new Set([
+export const BUILT_IN_DEVICES: ReadonlySet<string> = new Set([
   "apc-pdu-snmp",
   "apc-pdu-ssh",
   "apc-pdu-hybrid",

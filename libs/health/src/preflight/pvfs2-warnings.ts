@@ -4,6 +4,13 @@ import type { NodeFacts } from "./node-facts.ts";
 
 type Machine = Pick<NodeFacts, "node" | "pvfs2Faults" | "pvfs2Layouts">;
 
+const DIFFERS = "has other servers, paths or handles";
+
+/** True for the warning that the nodes' copies of this file describe different file systems. */
+export function isLayoutWarning(warning: string, path: string): boolean {
+  return warning.startsWith(`${path} ${DIFFERS} `);
+}
+
 export function pvfs2Warnings(machines: readonly Machine[]): readonly string[] {
   const faults = machines.flatMap(({ node, pvfs2Faults }) =>
     pvfs2Faults.map((text) => ({ node, text })),
@@ -24,6 +31,6 @@ function differences(machines: readonly Machine[]): readonly string[] {
     const versions = [...Map.groupBy(copies, ({ digest }) => digest).values()];
     if (versions.length === 1) return [];
     const places = versions.map((same) => `on ${nodesText(same)}`).join(" than ");
-    return `${path} has other servers, paths or handles ${places}. Install the current file on every node`;
+    return `${path} ${DIFFERS} ${places}. Run \`quorate file push ${path}\` on a node that has the right one`;
   });
 }

@@ -410,3 +410,16 @@ test.each([
   expect(reason.join(" ")).toContain("fs.conf on this node has no Alias s1");
   expect(await act(1, "start")).toBe(`1 ${reason.join(" ")}`);
 });
+
+test("a file with fewer servers than the cluster has starts none, but hinders no stop", async () => {
+  const needing = (count: number): Settings => ({
+    min_servers: String(count),
+  });
+  const count = readFileSync(join(dir, "fs.conf"), "utf8").match(/Alias /g)!.length;
+  const reason = `is outdated: it has ${count} of ${count + 1} servers`;
+  expect(await act(1, "validate-all", needing(count + 1))).toMatch(new RegExp(`^2 .*${reason}`));
+  expect(await act(1, "start", needing(count + 1))).toMatch(new RegExp(`^1 .*${reason}`));
+  expect(await answers(1)).toBe(false);
+  expect(await acts(1, "start", needing(count))).toBe("0");
+  expect(await acts(1, "monitor stop monitor", needing(count + 1))).toBe("0 0 7");
+});

@@ -15,6 +15,7 @@ import type { AppliedConfiguration, ApplyRequest, QuorateClient } from "@quorate
 import { isQuorateError } from "@quorate/core";
 import { CRM_TEXT } from "@quorate/dialects";
 import type { Command } from "commander";
+import { printList } from "../../output/print-list.ts";
 import { withProgress } from "../../output/progress.ts";
 import { targetOf } from "../../targets/cib-target.ts";
 import { warnOfHolds } from "../../targets/hold-warnings.ts";
@@ -155,9 +156,4 @@ function printPlan(cli: Cli, { differences, actions, kept, warnings }: AppliedCo
   if (differences.length > 0 && actions.length === 0) cli.print("Nothing starts, stops or moves");
   printList(cli, "Kept as in the cluster:", kept);
   writeWarnings(cli, warnings);
-}
-
-function printList(cli: Cli, heading: string, lines: readonly string[]): void {
-  if (lines.length > 0) cli.print(heading);
-  for (const line of lines) cli.printLine(`  * ${line}`);
 }

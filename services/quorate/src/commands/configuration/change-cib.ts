@@ -50,16 +50,18 @@ export async function applyStatements(
   return changeCib(cli, target, { ...options, intents: [{ kind: "define", statements, mode }] });
 }
 
-export async function changeCib(
+type Change = ChangeOptions & { readonly intents: readonly Intent[] };
+
+/** Prints the findings only if they refuse the change. */
+export async function performOrExplain(
   cli: Cli,
   target: Target,
-  { intents, ...options }: ChangeOptions & { readonly intents: readonly Intent[] },
-): Promise<number> {
-  const { name, dryRun, outputAs = "text", typed } = options;
+  { intents, ...options }: Change,
+): Promise<ChangeReport> {
+  const { name, dryRun, typed } = options;
   const refuses = typed?.force === false ? "mistakes" : "nothing";
-  let report: ChangeReport;
   try {
-    report = await perform(cli, target, { intents, refuses, dryRun });
+    return await perform(cli, target, { intents, refuses, dryRun });
   } catch (error) {
     if (!(error instanceof ChangeRefused || error instanceof StatementsRefused)) throw error;
     const { code, issues } = error;
@@ -72,6 +74,11 @@ export async function changeCib(
       ? new CommandFailure(EXIT.badData, FORCE_ADVICE)
       : invalid(options, issues);
   }
+}
+
+export async function changeCib(cli: Cli, target: Target, options: Change): Promise<number> {
+  const { dryRun, outputAs = "text" } = options;
+  const report = await performOrExplain(cli, target, options);
   const { version, summary, issues, effect, enablesTwoNode } = report;
   writeIssues(cli, issues, options, target);
   const nowMs = cli.environment.wallMs();

@@ -206,6 +206,7 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "sbd list": { lines: [""], pacemaker: "sbd list" },
   "sbd test": { lines: ["node2"], pacemaker: "sbd ping" },
   "sbd create": { lines: ["/dev/disk/by-id/scsi-sbd1"], pacemaker: "sbd create" },
+  "pvfs2 apply": { lines: ["cluster.yaml --dry-run", "cluster.yaml"] },
   "pvfs2 check": { lines: ["pvfs2-fs.conf --cib cib.xml"] },
   "pvfs2 generate": { lines: ["--example", "cluster.yaml --output-dir out"] },
   "pvfs2 acknowledge": { lines: ["server1_daemon"] },

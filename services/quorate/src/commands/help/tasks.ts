@@ -63,7 +63,7 @@ export const TASKS: readonly Task[] = [
       import: "convert the files of Heartbeat 2 or Corosync",
       "crash-reports": "fail over at once when a node's kernel crashes",
       sbd: "prepare and check shared disks for SBD fencing",
-      pvfs2: "check and generate configurations for PVFS2 (OrangeFS)",
+      pvfs2: "set up, extend and check PVFS2 (OrangeFS)",
     },
   },
   {

@@ -2,8 +2,7 @@
 import { type Cli, CommandFailure, EXIT, readInputFile } from "@quorate/cli";
 import {
   PVFS2_CONF_TEXT,
-  CONF_PATH,
-  type ClusterDescription,
+  type FileSystemDescription,
   type ConfFile,
   type FileSystemLayout,
   droppedOptions,
@@ -12,18 +11,22 @@ import {
 import { visibleLine } from "@quorate/terminal";
 
 /**
- * Reads the given configuration, or else the installed one. Returns null if none is installed.
+ * Reads the given configuration, or else the one at `path`. Returns null if none is installed.
  * @throws CommandFailure
  */
-export async function readExisting(cli: Cli, given: string | undefined): Promise<ConfFile | null> {
-  if (given === undefined && !(await isInstalled(cli))) return null;
-  const name = given ?? CONF_PATH;
+export async function readExisting(
+  cli: Cli,
+  path: string,
+  given?: string,
+): Promise<ConfFile | null> {
+  if (given === undefined && !(await isInstalled(cli, path))) return null;
+  const name = given ?? path;
   return { name, text: await readInputFile(name, cli.environment, PVFS2_CONF_TEXT) };
 }
 
 /** A file that cannot be read still counts as installed. */
-function isInstalled({ environment }: Cli): Promise<boolean> {
-  return environment.readFile(CONF_PATH).then(
+function isInstalled({ environment }: Cli, path: string): Promise<boolean> {
+  return environment.readFile(path).then(
     () => true,
     (error: NodeJS.ErrnoException) => error.code !== "ENOENT",
   );
@@ -32,7 +35,7 @@ function isInstalled({ environment }: Cli): Promise<boolean> {
 /** @throws CommandFailure if the description does not fit the existing file system. */
 export function keepLayout(
   cli: Cli,
-  description: ClusterDescription,
+  description: FileSystemDescription,
   existing: ConfFile,
 ): FileSystemLayout {
   const kept = keptLayout(description, existing);

@@ -1,25 +1,28 @@
 /** `quorate pvfs2 generate`: creates the CIB and the PVFS2 configuration from a short YAML file. */
-import { join } from "node:path";
-import { type Cli, CommandFailure, EXIT, addChangeAction, readInputFile } from "@quorate/cli";
-import { issueLine, visibleLine } from "@quorate/terminal";
+import { basename, join } from "node:path";
+import { type Cli, CommandFailure, EXIT, addChangeAction } from "@quorate/cli";
+import { issueLine } from "@quorate/terminal";
 import { platformText, recommendedPauseTolerance } from "@quorate/health";
 import {
   CONF_PATH,
   type ClusterDescription,
   EXAMPLE_DESCRIPTION,
-  type FieldProblem,
+  type ConfFile,
+  type FileSystemDescription,
   type FileSystemLayout,
+  daemonsOf,
   generateCib,
   generateConf,
+  mountSourceOf,
   newLayout,
   nodesOf,
-  readDescription,
 } from "@quorate/pvfs2";
 import type { Command } from "commander";
 import { checkText, schedulerWarnings } from "@quorate/agent-discovery";
 import { longestFailover } from "../failover-time/longest-failover.ts";
 import { bootstrapMachine } from "../bootstrap/bootstrap-machine.ts";
 import { keepLayout, readExisting, warnOfDroppedOptions } from "./existing-file-system.ts";
+import { readClusterFile } from "./read-description.ts";
 import { writeNewFiles } from "./write-new-files.ts";
 
 interface GenerateOptions {
@@ -31,14 +34,6 @@ interface GenerateOptions {
 
 const CIB_NAME = "cib.xml";
 const CONF_NAME = "pvfs2-fs.conf";
-/**
- * The maximum length of the YAML input. A description of 64 servers needs a tenth of this length.
- */
-const LENGTH_MAX = 262_144;
-/**
- * The maximum number of syntax errors to print. Later errors are usually caused by the first error.
- */
-const SYNTAX_PROBLEMS_MAX = 3;
 
 export function addPvfs2GenerateCommand(pvfs2: Command, cli: Cli): void {
   const command = pvfs2
@@ -75,9 +70,14 @@ async function generate(
     throw new CommandFailure(EXIT.usage, "give either --existing or --new");
   }
   const description = await readClusterFile(cli, file);
-  const existing = isNew ? null : await readExisting(cli, existingName);
-  const layout =
-    existing === null ? newLayout(description) : keepLayout(cli, description, existing);
+  const layouts: Layout[] = [];
+  for (const fileSystem of description.fileSystems) {
+    const given = layouts.length === 0 ? existingName : undefined;
+    const existing = isNew ? null : await readExisting(cli, fileSystem.confPath, given);
+    const layout =
+      existing === null ? newLayout(fileSystem) : keepLayout(cli, fileSystem, existing);
+    layouts.push({ fileSystem, existing, layout });
+  }
   const tolerance = await chooseTolerance(description);
   const xml = generateCib(description, tolerance.value);
   const { cib, issues } = checkText(xml, true);
@@ -85,24 +85,33 @@ async function generate(
   for (const issue of [...issues, ...warnings]) {
     cli.environment.writeError(`${issueLine(CIB_NAME, issue)}\n`);
   }
-  const longest = cib === null ? null : await longestFailover(cli, cib);
-  if (longest === null) {
-    throw new CommandFailure(
-      EXIT.badData,
-      "no server could fail over with this configuration: nothing was written",
-    );
+  const confs = [];
+  for (const { fileSystem, existing, layout } of layouts) {
+    const longest = cib === null ? null : await longestFailover(cli, cib, daemonsOf(fileSystem));
+    if (longest === null) {
+      throw new CommandFailure(
+        EXIT.badData,
+        "no server could fail over with this configuration: nothing was written",
+      );
+    }
+    const content = generateConf(fileSystem, layout, longest.maxMs);
+    confs.push({ name: basename(fileSystem.confPath), content, existing });
   }
-  const conf = generateConf(description, layout, longest.maxMs);
-  const files = [
-    { name: CIB_NAME, content: xml },
-    { name: CONF_NAME, content: conf },
-  ];
-  await writeNewFiles(outputDir, files, cli.environment);
-  if (existing !== null) warnOfDroppedOptions(cli, existing, conf);
+  await writeNewFiles(outputDir, [{ name: CIB_NAME, content: xml }, ...confs], cli.environment);
+  for (const { existing, content } of confs)
+    if (existing !== null) warnOfDroppedOptions(cli, existing, content);
+  cli.printText(nextSteps(description, { outputDir, tolerance, layouts }));
+  const { layout, existing } = layouts[0]!;
   const keptFrom = existing?.name ?? null;
-  cli.printText(nextSteps(description, { outputDir, tolerance, layout, keptFrom }));
   cli.note({ pauseTolerance: tolerance.value, fileSystemId: layout.id, keptFrom });
   return EXIT.ok;
+}
+
+interface Layout {
+  readonly fileSystem: FileSystemDescription;
+  /** The configuration whose layout was kept, or null for a new file system. */
+  readonly existing: ConfFile | null;
+  readonly layout: FileSystemLayout;
 }
 
 interface Tolerance {
@@ -119,74 +128,46 @@ async function chooseTolerance({ pauseTolerance }: ClusterDescription): Promise<
   };
 }
 
-/**
- * Parses the YAML description, and prints each problem with its line and field.
- * @throws CommandFailure
- */
-async function readClusterFile(cli: Cli, file: string): Promise<ClusterDescription> {
-  const name = file === "-" ? "standard input" : file;
-  // imported lazily: slow to load
-  const { YAML_TEXT, dottedPath, parseConfigText } = await import("@quorate/runtime");
-  const text = await readInputFile(file, cli.environment, YAML_TEXT);
-  if (text.length > LENGTH_MAX) {
-    const message = `${name} has ${text.length} characters; the limit is ${LENGTH_MAX}`;
-    throw new CommandFailure(EXIT.badData, message);
-  }
-  const source = parseConfigText(text, "failsafe");
-  const refuse = (problems: readonly string[]): CommandFailure => {
-    for (const problem of problems) cli.environment.writeError(`${visibleLine(problem)}\n`);
-    const count = `${problems.length} error${problems.length === 1 ? "" : "s"}`;
-    return new CommandFailure(EXIT.badData, `${name} has ${count}: nothing was written`);
-  };
-  if (source.problems.length > 0) {
-    const shown = source.problems.slice(0, SYNTAX_PROBLEMS_MAX);
-    throw refuse(shown.map(({ line, message }) => `${name}:${line}: ${message}`));
-  }
-  const read = readDescription(source.value);
-  if (read.ok) return read.value;
-  const describe = ({ path, message }: FieldProblem): string => {
-    const line = source.lineOf(path);
-    const field = path.length === 0 ? "" : `${dottedPath(path)}: `;
-    return `${name}${line === null ? "" : `:${line}`}: ${field}${message}`;
-  };
-  throw refuse(read.error.map(describe));
-}
-
 interface Generated {
   readonly outputDir: string;
   readonly tolerance: Tolerance;
-  readonly layout: FileSystemLayout;
-  /** The configuration whose layout was kept, or null for a new file system. */
-  readonly keptFrom: string | null;
+  readonly layouts: readonly Layout[];
 }
 
 function nextSteps(
   description: ClusterDescription,
-  { outputDir, tolerance, layout, keptFrom }: Generated,
+  { outputDir, tolerance, layouts }: Generated,
 ): string {
-  const { servers, spares, port, fileSystem } = description;
-  const [cibFile, confFile] = [join(outputDir, CIB_NAME), join(outputDir, CONF_NAME)];
+  const { fileSystems, spares } = description;
+  const servers = fileSystems.flatMap((one) => one.servers);
+  const cibFile = join(outputDir, CIB_NAME);
+  const fileOf = ({ confPath }: FileSystemDescription): string =>
+    join(outputDir, basename(confPath));
+  const added = layouts.flatMap(({ layout }) => layout.added);
   const nodes = nodesOf(description).length;
   return [
-    `Wrote ${cibFile} and ${confFile}:`,
+    `Wrote ${cibFile} and ${fileSystems.map(fileOf).join(" and ")}:`,
     `${servers.length} servers on ${nodes} nodes, ${spares.length} of them spare`,
     `pause-tolerance is ${tolerance.value}, ${tolerance.reason}`,
     ...(nodes === 2
       ? ["two-node is true: either node can continue alone (docs/two-nodes.md)"]
       : []),
-    keptFrom === null
-      ? "This is a NEW file system. To change one that has data, use --existing FS-CONF"
-      : `Kept the id and handle ranges of ${keptFrom}`,
-    ...layout.added.map((alias) => `Added ${alias} as a data server`),
+    ...layouts.map(({ fileSystem, existing }, at) => {
+      if (existing !== null) return `Kept the id and handle ranges of ${existing.name}`;
+      return at === 0
+        ? "This is a NEW file system. To change one that has data, use --existing FS-CONF"
+        : `${fileSystem.name} is a NEW file system. To change one that has data, run this on a node that has ${fileSystem.confPath}`;
+    }),
+    ...added.map((alias) => `Added ${alias} as a data server`),
     "",
     "Next:",
-    ...(layout.added.length > 0
+    ...(added.length > 0
       ? ["  * Unmount all clients and stop all servers (docs/recipes/pvfs2.md)"]
       : []),
-    `  * Copy ${confFile} to ${CONF_PATH} on every node`,
+    ...fileSystems.map((one) => `  * Copy ${fileOf(one)} to ${one.confPath} on every node`),
     "  * Add these lines to /etc/hosts of every node and client:",
     ...servers.map(({ ip, name }) => `      ${ip} ${name}`),
-    ...(keptFrom === null
+    ...(layouts.every(({ existing }) => existing === null)
       ? [
           `  * Load the CIB: quorate cib replace ${cibFile}`,
           "    (or set policyEngine.initialCib in quorate.yaml before the cluster's first start)",
@@ -195,7 +176,7 @@ function nextSteps(
           `  * Load the CIB: quorate cib replace --force ${cibFile}`,
           "    (this discards changes to the running CIB; preview it with --dry-run)",
         ]),
-    `  * Clients mount tcp://${servers[0]?.name}:${port}/${fileSystem}`,
+    ...fileSystems.map((one) => `  * Clients mount ${mountSourceOf(one)}`),
     "",
   ].join("\n");
 }

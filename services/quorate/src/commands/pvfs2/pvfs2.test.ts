@@ -107,6 +107,20 @@ test("`check` fails on a machine that lacks a server's name", async () => {
   expect(checked.out).toMatch(/virtualnode2 does not resolve: add "[\d.]+ virtualnode2" to/);
 });
 
+test("the example's optional parts are valid, and each file system is checked alone", async () => {
+  const { out } = await run("pvfs2", "generate", "--example");
+  const optional = /^( *)# (?=metadata|moreFileSystems|  +[-s]|- name|  \w+:)/gm;
+  write("cluster.yaml", out.replaceAll(optional, "$1"));
+  const generated = await run("pvfs2", "generate", "cluster.yaml", "--output-dir", ".");
+  expect(generated).toMatchObject({ exit: 0, errors: "" });
+  expect(read("cib.xml")).toMatch(/server0_metadata[^]*scratch_server0_daemon[^]*"redfish"/);
+  hosts = [...generated.out.matchAll(/^ +([\d.]+ \w+)$/gm)].map(([, line]) => line).join("\n");
+  for (const conf of ["pvfs2-fs.conf", "pvfs2-fs-scratch.conf"]) {
+    const checked = await run("pvfs2", "check", "--strict", conf, "--cib", "cib.xml");
+    expect(checked.out).toBe(`${conf}: ready for failover (0 errors, 0 warnings, 0 advice)\n`);
+  }
+});
+
 /** Returns the node of each server daemon at the end of the simulation. */
 function placesOf(simulation: string): readonly string[] {
   const after = simulation.slice(simulation.indexOf("Revised Cluster Status"));
@@ -269,17 +283,17 @@ test.each([
   {
     name: "a field",
     change: ["192.168.0.2/24", "192.168.0.2"],
-    want: /^cluster\.yaml:23: servers\[1\]\.address: expected a virtual IPv4 address/,
+    want: /^cluster\.yaml:24: servers\[1\]\.address: expected a virtual IPv4 address/,
   },
   {
     name: "a missing field",
     change: ["    device: /dev/disk/by-label/pvfs2-2\n", ""],
-    want: /^cluster\.yaml:21: servers\[1\]\.device: is missing/,
+    want: /^cluster\.yaml:22: servers\[1\]\.device: is missing/,
   },
   {
     name: "an indentation",
     change: ["    name: virtualnode2", "\tname: virtualnode2"],
-    want: /^cluster\.yaml:22: begins with a tab/,
+    want: /^cluster\.yaml:23: begins with a tab/,
   },
   {
     name: "a key twice",

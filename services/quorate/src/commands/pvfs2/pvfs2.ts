@@ -1,4 +1,4 @@
-/** `quorate pvfs2`: checks and generates failover configurations for PVFS2 (OrangeFS). */
+/** `quorate pvfs2`: sets up, extends and checks PVFS2 (OrangeFS). */
 import {
   type Cli,
   CommandFailure,
@@ -8,11 +8,18 @@ import {
   readCibFile,
   readInputFile,
 } from "@quorate/cli";
-import { PVFS2_CONF_TEXT, type Pvfs2Check, checkPvfs2, readPvfs2Config } from "@quorate/pvfs2";
+import {
+  PVFS2_CONF_TEXT,
+  type Pvfs2Check,
+  checkPvfs2,
+  readPvfs2Config,
+  usersOf,
+} from "@quorate/pvfs2";
 import type { Command } from "commander";
 import { longestFailover } from "../failover-time/longest-failover.ts";
 import { countFindings, renderPvfs2Check } from "../../output/render-pvfs2-check.ts";
 import { addAcknowledgeCommand } from "./acknowledge.ts";
+import { addPvfs2ApplyCommand } from "./pvfs2-apply.ts";
 import { addPvfs2GenerateCommand } from "./pvfs2-generate.ts";
 import { addReplaceStorageCommand } from "./replace-storage.ts";
 import { resolveServerNames } from "./server-names.ts";
@@ -27,7 +34,7 @@ interface CheckOptions {
 export function addPvfs2Commands(program: Command, cli: Cli): void {
   const pvfs2 = program
     .command("pvfs2")
-    .description("check and generate failover configurations for PVFS2 (OrangeFS)");
+    .description("set up, extend and check PVFS2 (OrangeFS) file systems that fail over");
   const command = pvfs2
     .command("check <fs-conf> [server-conf...]")
     .description(
@@ -37,6 +44,7 @@ export function addPvfs2Commands(program: Command, cli: Cli): void {
     .option("--cib <file>", "CIB of the cluster that runs the servers (- for standard input)")
     .option("--strict", "exit 78 if there are warnings");
   addQueryAction(cli, command, check);
+  addPvfs2ApplyCommand(pvfs2, cli);
   addPvfs2GenerateCommand(pvfs2, cli);
   addReplaceStorageCommand(pvfs2, cli);
   addAcknowledgeCommand(pvfs2, cli);
@@ -60,9 +68,11 @@ async function check(
   );
   const cib = cibName === undefined ? null : (await readCibFile(cli, cibName)).cib;
   const config = readPvfs2Config(files);
+  const users = cib === null ? [] : usersOf(cib, config);
   const found = checkPvfs2(config, {
     cib,
-    budget: cib === null ? null : await longestFailover(cli, cib),
+    users,
+    budget: cib === null ? null : await longestFailover(cli, cib, users),
     addressesOf: await resolveServerNames(cli.environment, config),
     programs: await readServerPrograms(cib, cli.environment),
   });

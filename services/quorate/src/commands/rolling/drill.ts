@@ -8,6 +8,7 @@ import {
   withOutputAs,
 } from "@quorate/cli";
 import type { Command } from "commander";
+import { confirm } from "../../output/confirm.ts";
 import { renderDrillPlan, renderDrillResults } from "../../output/render-drill.ts";
 import { warnBeforeRun } from "../../targets/replicated-copies.ts";
 import { followRun } from "./follow-run.ts";
@@ -60,7 +61,7 @@ async function startDrill(cli: Cli, flags: DrillFlags): Promise<number> {
     cli.printLine("Nothing was changed (--dry-run).");
     return EXIT.ok;
   }
-  if (flags.yes !== true) await confirm(cli);
+  if (flags.yes !== true) await confirm(cli, "Start the drill?");
   const run = await client.startRun({ ...request, by: cli.environment.user });
   cli.printLine("Started. To see it from any node: `quorate drill status --follow`");
   cli.note({ run });
@@ -69,13 +70,6 @@ async function startDrill(cli: Cli, flags: DrillFlags): Promise<number> {
   if (exit === EXIT.interrupted) return exit;
   for (const line of renderDrillResults(await client.getDrills(), Date.now())) cli.printLine(line);
   return exit;
-}
-
-async function confirm({ environment }: Cli): Promise<void> {
-  const typed = (await environment.askLine?.("Start the drill? [y/N] ")) ?? null;
-  if (typed !== null && /^y(es)?$/i.test(typed.trim())) return;
-  const advice = typed === null ? ". Without a terminal, confirm with --yes" : "";
-  throw new CommandFailure(EXIT.usage, `nothing was changed${advice}`);
 }
 
 interface ResultFlags {

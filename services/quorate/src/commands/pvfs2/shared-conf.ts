@@ -1,0 +1,63 @@
+/** Reads and shares the configuration of a PVFS2 file system. */
+import { type Cli, writeWarnings } from "@quorate/cli";
+import type { FileCopy, ListedFile } from "@quorate/client";
+import { isQuorateError } from "@quorate/core";
+import { printSpread, problemLines } from "../files/file-results.ts";
+
+export interface SharedConf {
+  readonly file: FileCopy;
+  readonly version: number;
+  readonly text: string;
+}
+
+/** Keeps every byte, whatever the encoding of the comments. */
+const ENCODING = "latin1";
+const MIXED_TEXTS =
+  "if servers have started with an old file, restart them all: FUSE clients cannot mount while " +
+  "servers have read different files";
+const NEW_FILE = { owner: "root", group: "root", mode: 0o644, makesDirectory: true };
+
+/** Returns null if the path is not shared. */
+export async function readSharedConf(cli: Cli, path: string): Promise<SharedConf | null> {
+  try {
+    const { file, version } = await (await cli.client()).readFile({ path });
+    return file && { file, version, text: Buffer.from(file.content).toString(ENCODING) };
+  } catch (error) {
+    if (isQuorateError(error) && error.code === "QUORATE_NOT_FOUND") return null;
+    throw error;
+  }
+}
+
+/** Shares this node's file, with its owner and mode. */
+export async function shareLocalConf(cli: Cli, path: string): Promise<SharedConf> {
+  await (await cli.client()).pushFile({ path, makesDirectory: true, by: cli.environment.user });
+  const copies = (await reportCopies(cli, path)).flatMap(({ nodes }) => nodes);
+  if (copies.some(({ kept }) => kept !== "")) writeWarnings(cli, [MIXED_TEXTS]);
+  return (await readSharedConf(cli, path))!;
+}
+
+/** Fails if the shared version is no longer `previous`. Returns when the nodes have written it. */
+export async function shareConf(
+  cli: Cli,
+  { path, text }: { readonly path: string; readonly text: string },
+  previous: SharedConf | null,
+): Promise<SharedConf> {
+  if (text === previous?.text) return previous;
+  const file = { ...(previous?.file ?? NEW_FILE), path, content: Buffer.from(text, ENCODING) };
+  const request = { file, expected: previous?.version ?? 0, by: cli.environment.user };
+  const { version } = await (await cli.client()).shareFile(request);
+  await reportCopies(cli, path);
+  return { file, version, text };
+}
+
+/** Returns a text about the running nodes that do not follow the shared version, if there are any. */
+export async function copyFaults(cli: Cli, path: string): Promise<readonly string[]> {
+  const lines = (await (await cli.client()).listFiles({ paths: [path] })).flatMap(problemLines);
+  return lines.length === 0 ? [] : [`${path}: ${lines.join("\n")}`];
+}
+
+async function reportCopies(cli: Cli, path: string): Promise<readonly ListedFile[]> {
+  const files = await (await cli.client()).listFiles({ paths: [path] });
+  for (const file of files) printSpread(cli, file);
+  return files;
+}
