@@ -1,6 +1,8 @@
 /** Changes the PDU's password while a node is off, and lets that node fence with the new one. */
-import { mkdirSync, readFileSync, readdirSync, rmSync } from "node:fs";
+import { mkdirSync, readFileSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { cliArguments } from "@quorate/fixtures/installation";
+import { runProcess } from "@quorate/runtime";
 import { afterEach, expect, test } from "vitest";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
@@ -121,5 +123,48 @@ test(
     await cluster.settled(["node1"]);
     expect(readFileSync(copyOn("node1"), "utf8")).toBe(`${NEW}\n`);
     expect(cluster.owners.conflicts()).toEqual([]);
+  },
+);
+
+test(
+  "the command tests the device, and a witness keeps its copy without a store",
+  { timeout: LIMIT_MS },
+  async () => {
+    cluster = await startTestCluster({ nodes: 3, groups: 1, witnesses: ["node3"] });
+    await useSecret();
+    const socket = `unix:${join(cluster.machine("node1").place.dir, "run", "policy-engine.sock")}`;
+    const set = (stdin: string) =>
+      runProcess({
+        command: process.execPath,
+        args: [...cliArguments(), "--connect", socket, "secret", "set", "pdu"],
+        env: { HOME: cluster.layout.dir },
+        stdin,
+        timeoutMs: 2 * STEP_TIMEOUT_MS,
+      }).result;
+    cluster.pdu.setCommunity(NEW);
+    const mistyped = await set(`${NEW}x\n`);
+    expect(mistyped.stderr).toContain("the fence device pdu fails with this value");
+    expect(mistyped.stdout + mistyped.stderr).not.toContain(NEW);
+    expect(await set(`${NEW}\r\n`)).toMatchObject({
+      code: 0,
+      stdout: "pdu: stored on node1, node2 and node3\nThe fence device pdu answers with it.\n",
+    });
+
+    const witness = cluster.machine("node3");
+    const written = statSync(copyOn("node3")).mtimeMs;
+    await witness.killProgram("node");
+    rmSync(join(witness.place.dir, "data", "policy-engine"), { recursive: true });
+    witness.startProgram("node");
+    await cluster.until(
+      "the witness to be readmitted",
+      () => cli("node", "replace", "node3"),
+      STEP_TIMEOUT_MS,
+    );
+    await cluster.until(
+      "the witness to catch up",
+      async () => (await cluster.client("node1").listSecrets())[0]!.storedOn.includes("node3"),
+      STEP_TIMEOUT_MS,
+    );
+    expect(statSync(copyOn("node3")).mtimeMs).toBe(written);
   },
 );

@@ -230,7 +230,7 @@ const SYSTEM = [
     "services",
   ]),
   clusters("weak-key", "a computable cluster key is replaced by hand", 180, ["weak-key"]),
-  clusters("shared-secrets", "nodes fence with a changed password", 150, ["shared-secrets"]),
+  clusters("shared-secrets", "nodes fence with a changed password", 200, ["shared-secrets"]),
   clusters("local-liveness", "hung and killed services, and a full /run", 120, ["local-liveness"]),
   clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", 400, [
     "disk-records",

@@ -45,6 +45,6 @@ export function secretValueProblem(value: string): string | null {
     return "a secret is one line, but this has several. Share a key with `quorate file push`";
   if (value.length > SECRET_LENGTH_MAX)
     return `a secret has at most ${SECRET_LENGTH_MAX} characters, but this has ${value.length}`;
-  // Such as the escape sequence of an arrow key, which a prompt without echo does not show
+  // A NUL would cut the value short, and an escape sequence is an accident that nobody can see
   return /[^\P{Cc}\t]/u.test(value) ? "the secret contains a control character" : null;
 }
