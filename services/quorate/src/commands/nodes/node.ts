@@ -164,7 +164,7 @@ function rotationAdvice(name: string): string {
     `${name} still has the cluster key. Unless its disk was wiped, replace the key while ` +
     "it is off: quorate keys rotate\n" +
     "That sends the new key under the old one. If others may get the machine, copy a new key " +
-    'by hand instead: see "A new cluster key" in the manual\'s security.md'
+    "by hand instead: see docs/security.md#a-new-cluster-key"
   );
 }
 
