@@ -1,9 +1,10 @@
 /** Shared files reach a node before its resources start, and no local edit is lost. */
 import { fileDocument } from "@quorate/core";
-import { formatStoredFile, sharedFiles, withPush } from "@quorate/policy-engine";
+import { FileSync, formatStoredFile, sharedFiles, withPush } from "@quorate/policy-engine";
 import { expect, test } from "vitest";
 import { clone } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
+import { during, replace } from "./faults/patch-methods.ts";
 import { NO_EXTRAS, runScenario } from "./scenario.ts";
 
 const SEEDS = process.env["QUORATE_TEST_ALL_SEEDS"] === "1" ? 40 : 4;
@@ -14,13 +15,13 @@ function shop(witnesses: readonly string[] = []) {
   site.need("the clone", () => site.on("shop").length === 3 - witnesses.length);
   const other = site.nodes.findLast((node) => node !== site.dc)!;
   const content = () => other.disk.files.contents.get(PATH);
-  function push(text: string): void {
+  function push(text: string, waitMs = 5_000): void {
     const present = sharedFiles(site.dc!.engine!.replica).get(PATH);
     const pushed = { owner: "root", group: "root", mode: 0, makesDirectory: false, content: text };
     const stored = formatStoredFile(withPush(present, pushed, text));
     const expected = present?.version ?? 0;
     site.send({ kind: "document", name: fileDocument(PATH), expected, text: stored });
-    site.run(5_000);
+    site.run(waitMs);
   }
   return { site, other, content, push };
 }
@@ -37,8 +38,29 @@ test("a node that was off writes only the last version, before its first probe",
   const found = new Set<string | undefined>();
   site.takesMs = ({ node }) => (node === other.name && found.add(content()), 50);
   other.powerOn();
+  // Its writer is slow, so that it is a member well before it has the file
+  const isMember = () => site.dc?.engine?.replica.nodes.get(other.name)?.condition === "member";
+  during(
+    replace(FileSync, "tick", () => () => {}),
+    () => {
+      site.need("the join", isMember);
+      site.run(3_000);
+    },
+  );
   site.need("the start", () => site.on("shop").length === 3);
   expect([...found]).toEqual(["third"]);
+});
+
+test("a crash just after a rename does not turn the node's own write into a conflict", () => {
+  const { site, other, content, push } = shop();
+  push("first");
+  push("second", 0);
+  site.need("the rename", () => content() === "second", 10_000, 0.5);
+  other.powerOff();
+  push("third");
+  if (!other.up) other.powerOn();
+  site.need("the next version", () => content() === "third");
+  expect(other.disk.files.kept.size).toBe(0);
 });
 
 test("a restart without quorum writes nothing from the old log", () => {

@@ -1,0 +1,64 @@
+/** A replica that is behind must cause no write. libs/sim tests the rest of this task. */
+import { fileDocument, ok } from "@quorate/core";
+import { expect, test } from "vitest";
+import { NO_FILE } from "../shared-files/file-decision.ts";
+import { formatStoredFile, withPush } from "../shared-files/stored-file.ts";
+import { FileSync } from "./file-sync.ts";
+
+const PATH = "/etc/shop.conf";
+
+function node() {
+  const replica = { applied: 0, documents: new Map(), nodes: new Map() };
+  const reads: (() => void)[] = [];
+  const compared: string[] = [];
+  const written: string[] = [];
+  const context = {
+    node: "n1",
+    engine: { replica, raftStatus: { leader: "n2" } },
+    timers: { nowMs: () => 0 },
+  };
+  const sync = new FileSync(context, null, {
+    isWitness: () => false,
+    stamps: () => {},
+    catchUp: (onDone) => reads.push(() => onDone(ok(null))),
+    readRecords: (onDone) => onDone(ok(new Map())),
+    saveRecords: (_, onDone) => onDone(ok(null)),
+    compare({ content }, onDone) {
+      compared.push(content);
+      onDone(ok({ wanted: content, found: written.at(-1) ?? NO_FILE }));
+    },
+    replace: ({ content }, _, onDone) => onDone(ok(written.push(content) > 0)),
+  });
+  function apply(content: string | null): void {
+    replica.applied += 1;
+    const file = withPush(undefined, { owner: "root", group: "root", mode: 0, content }, "id");
+    const document = { version: replica.applied, text: formatStoredFile(file) };
+    if (content === null) replica.documents.clear();
+    else replica.documents.set(fileDocument(PATH), document);
+    sync.tick();
+  }
+  const catchUp = (): void => {
+    while (reads.length > 0) reads.shift()!();
+  };
+  return { apply, catchUp, compared, written };
+}
+
+test("the versions of a replay are neither compared nor written", () => {
+  const { apply, catchUp, compared, written } = node();
+  for (const content of ["first", "second", "third"]) apply(content);
+  catchUp();
+  expect([compared, written]).toEqual([["third"], ["third"]]);
+});
+
+test.each([
+  { last: "third", want: ["first", "third"] },
+  { last: null, want: ["first"] },
+])("a node that falls behind later skips a version that is over: $last", ({ last, want }) => {
+  const { apply, catchUp, written } = node();
+  apply("first");
+  catchUp();
+  apply("second");
+  apply(last);
+  catchUp();
+  expect(written).toEqual(want);
+});
