@@ -242,6 +242,7 @@ const SYSTEM = [
     "postgresql",
     "promotion",
     "pvfs2-guide",
+    "resource-secrets",
     "resources",
     "returning-disks",
   ]),

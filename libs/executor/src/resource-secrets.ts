@@ -1,7 +1,7 @@
 /**
  * Gives agents the values of their `secret:NAME` parameters, and keeps the values with which a copy
  * runs until it has stopped. Operations, results and the history have only the references.
- * Source: docs/adr/0055-secrets-of-resources.md.
+ * Source: docs/adr/0056-secrets-of-resources.md.
  */
 import { type ResourceId, secretReferences } from "@quorate/core";
 import { OCF_EXIT } from "@quorate/ocf";

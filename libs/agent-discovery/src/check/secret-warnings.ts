@@ -38,7 +38,10 @@ export async function secretWarnings(
   });
   const uses = [...parameters, ...ofDevices].filter(({ name }) => name !== null);
   if (uses.length === 0 || !isLive || (await remoteAgentsOf(environment)) !== null) return findings;
-  const directories = secretDirectories((await agentDirectoriesOf(environment)).data);
+  const { data } = await agentDirectoriesOf(environment);
+  // The node may be in a container, whose files this machine does not see
+  if (await isMissing(data)) return findings;
+  const directories = secretDirectories(data);
   for (const { resource, name } of uses) {
     const absences = await Promise.all(directories.map((one) => isMissing(join(one, name!))));
     const text = `this machine has no secret ${name}. Run: quorate secret set ${name}`;

@@ -1,4 +1,4 @@
-/** Finds the parameters of resources that begin with `secret:`. Source: ADR 0055. Pure. */
+/** Finds the parameters of resources that begin with `secret:`. Source: ADR 0056. Pure. */
 import {
   type Issue,
   SHARED_ITEMS_LEVEL,

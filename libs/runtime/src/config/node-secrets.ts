@@ -1,7 +1,7 @@
 /** Collects every secret that a node's configuration names, so that output can be redacted. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { parameterSecrets } from "@quorate/core";
+import { isValidSecretName, parameterSecrets } from "@quorate/core";
 import { readBytesSync } from "../files/read-bytes.ts";
 import { secretDirectories } from "../files/secret-files.ts";
 import { readAgentEnvironment } from "../agents/agent-environment.ts";
@@ -45,7 +45,9 @@ function settingSecrets(sink: object): readonly string[] {
 /** An agent, or its service, may have written the value of a `secret:NAME` to the journal. */
 function namedSecretsIn(directory: string): readonly string[] {
   try {
-    const texts = readdirSync(directory).flatMap((name) => textOf(join(directory, name)));
+    const texts = readdirSync(directory)
+      .filter(isValidSecretName)
+      .flatMap((name) => textOf(join(directory, name)));
     return texts.map((text) => text.split(/\r?\n/)[0]!);
   } catch {
     return [];
