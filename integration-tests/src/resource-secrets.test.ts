@@ -64,7 +64,7 @@ test("a resource runs and stops with its start's value, which is shown nowhere",
   await setSecret("first", OLD);
   expect(await create("app", "first")).not.toContain("no secret");
   await expect.poll(() => targets("app"), wait).toEqual([OLD]);
-  await succeed("wait");
+  await succeed("crm", "crm_resource", "--wait");
   const { nodes } = (await cluster.status()).resources.find(({ id }) => id === "app")!;
   const machine = cluster.machine(nodes[0]);
 
@@ -72,11 +72,11 @@ test("a resource runs and stops with its start's value, which is shown nowhere",
   await machine.killProgram("executor");
   machine.startProgram("executor");
   await expect.poll(() => output("resource", "log", "app"), wait).toContain("monitor");
-  await succeed("wait");
+  await succeed("crm", "crm_resource", "--wait");
   expect(targets("app")).toEqual([OLD]);
   await succeed("resource", "restart", "app");
   await expect.poll(() => targets("app"), wait).toEqual([NEW]);
-  await succeed("wait");
+  await succeed("crm", "crm_resource", "--wait");
   const log = await output("resource", "log", "app");
   expect(log).toContain("[redacted]");
 
@@ -87,7 +87,7 @@ test("a resource runs and stops with its start's value, which is shown nowhere",
   expect(await output("readiness")).toContain("quorate secret set first");
   await succeed("resource", "disable", "app");
   await expect.poll(() => targets("app"), wait).toEqual([]);
-  await succeed("wait");
+  await succeed("crm", "crm_resource", "--wait");
 
   const events = cluster.events.find({ after });
   expect(events.filter(({ type }) => /fail|fenc/.test(type))).toEqual([]);

@@ -27,6 +27,7 @@ const SECRETS = {
   privateParameter: "marked-by-the-agent",
   ofUnknownAgent: "maybe-private",
   alertPath: "alert/T0KEN",
+  named: "value-of-a-reference",
 };
 const xml = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;");
@@ -73,6 +74,7 @@ const CLIENT = {
   followEvents: (options: FollowOptions) => {
     options.onEvent(event(`the device said: ${btoa(SECRETS.fenceDevice)}`));
     options.onEvent(event(`${SECRETS.privateParameter} ${SECRETS.inUrl} ${SECRETS.apiKey}`));
+    options.onEvent(event(`the daemon got ${SECRETS.named}`));
     options.onEvent(event(`password=${SECRETS.oldDecision} was refused`));
     return { ended: Promise.resolve(), close: () => {} };
   },
@@ -88,6 +90,8 @@ beforeEach(() => {
     writeFileSync(join(dir, name), `${text}\n`, { mode: 0o600 });
     return join(dir, name);
   };
+  mkdirSync(join(dir, "secrets"));
+  file("secrets/db", SECRETS.named);
   const smtp = `{ host: localhost, passwordFile: ${file("mail", SECRETS.mail)}, user: u }`;
   const headers = `{ X-Token: ${file("header", SECRETS.webhookHeader)} }`;
   const url = `https://hooks.example/${SECRETS.webhookPath}`;
@@ -97,7 +101,7 @@ beforeEach(() => {
   const config = `cluster: c
 node: n1
 nodes: [ { name: n1, address: 127.0.0.1 } ]
-paths: { fenceAgents: [ ${dir} ], keyFile: ${file("key", SECRETS.clusterKey)}, agentEnvironment: ${file("environment", `https_proxy=${SECRETS.proxy}`)} }
+paths: { data: ${dir}, fenceAgents: [ ${dir} ], keyFile: ${file("key", SECRETS.clusterKey)}, agentEnvironment: ${file("environment", `https_proxy=${SECRETS.proxy}`)} }
 nats: { servers: [ "nats://127.0.0.1:1" ], user: u, passwordFile: ${file("nats", SECRETS.nats)} }
 notifier:
   sinks:
