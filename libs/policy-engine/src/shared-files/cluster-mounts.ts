@@ -16,7 +16,7 @@ export interface ClusterMount {
 }
 
 const MOUNT_AGENT = /filesystem|mount|lustre/i;
-const MOUNT_PARAMETERS: ReadonlySet<string | null> = new Set(["directory", "mountpoint"]);
+const MOUNT_PARAMETERS = ["directory", "mountpoint"];
 
 const known = new WeakMap<XmlElement, readonly ClusterMount[]>();
 
@@ -42,24 +42,36 @@ function mountsIn(
   const resource = attribute(element, "id") ?? "";
   if (attribute(definition, "class") === "systemd" && type.endsWith(".mount"))
     return [{ resource, directory: unitDirectory(type) }];
-  if (!MOUNT_AGENT.test(type)) return [];
+  const valuesOf = (names: readonly string[]): readonly string[] =>
+    parameterValues(root, [...new Set([element, definition, ...parents])], names);
+  // Only the pool knows a mount point other than its default one
+  const pools = type === "ZFS" ? valuesOf(["pool"]).map((pool) => `/${pool}`) : [];
+  return [...pools, ...(MOUNT_AGENT.test(type) ? valuesOf(MOUNT_PARAMETERS) : [])]
+    .filter((directory) => /^\/+[^/]/.test(directory))
+    .map((directory) => ({ resource, directory: directory.replace(/\/+$/, "") }));
+}
+
+function parameterValues(
+  root: XmlElement,
+  owners: readonly XmlElement[],
+  names: readonly string[],
+): readonly string[] {
   const referred = (one: XmlElement): XmlElement => {
     const reference = attribute(one, "id-ref");
     return (reference === null ? null : findById(root, reference)) ?? one;
   };
-  return [...new Set([element, definition, ...parents])]
+  const nameOf = (pair: XmlElement): string =>
+    attribute(pair, "name") ?? attribute(referred(pair), "name") ?? "";
+  return owners
     .flatMap((owner) => children(owner, "instance_attributes"))
     .flatMap((set) => children(referred(set), "nvpair"))
-    .filter((pair) =>
-      MOUNT_PARAMETERS.has(attribute(pair, "name") ?? attribute(referred(pair), "name")),
-    )
-    .map((pair) => attribute(referred(pair), "value") ?? "")
-    .filter((directory) => /^\/+[^/]/.test(directory))
-    .map((directory) => ({ resource, directory: directory.replace(/\/+$/, "") }));
+    .filter((pair) => names.includes(nameOf(pair)))
+    .map((pair) => attribute(referred(pair), "value") ?? "");
 }
 
 /** Source: systemd.unit(5), "String escaping for inclusion in unit names". */
 function unitDirectory(unit: string): string {
   const escaped = unit.slice(0, -".mount".length).replaceAll("-", "/");
-  return `/${escaped.replaceAll(/\\x(\w\w)/g, (_, hex: string) => String.fromCodePoint(Number.parseInt(hex, 16) || 0))}`;
+  const character = (_: string, hex: string): string => String.fromCodePoint(Number(`0x${hex}`));
+  return `/${escaped.replaceAll(/\\x([\da-f]{2})/g, character)}`;
 }

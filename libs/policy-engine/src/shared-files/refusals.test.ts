@@ -12,6 +12,7 @@ const parsed = parseXml(`<cib><configuration><resources>
     ${set("a", "directory", "/srv/east/")}${set("b", "directory", "/srv/west")}
   </primitive></group>
   <primitive id="unit" class="systemd" type="srv-my\\x2ddata.mount"/>
+  <primitive id="pool" class="ocf" provider="heartbeat" type="ZFS">${set("z", "pool", "tank")}</primitive>
   <primitive id="export" class="ocf" provider="heartbeat" type="exportfs">
     ${set("c", "directory", "/srv/exported")}
   </primitive>
@@ -37,6 +38,7 @@ const REFUSED = {
   "absolute path": "etc/x / /etc/ /etc//x /etc/./x /etc/x/../hosts /etc/.. /etc/a\u0007",
   "the resource templated mounts": "/srv/template/x",
   "the resource ruled mounts": "/srv/east/x /srv/west/a/b",
+  "the resource pool mounts": "/tank/x",
   "the resource unit mounts": "/srv/my-data/x",
 };
 

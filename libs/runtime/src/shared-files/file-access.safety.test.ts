@@ -1,6 +1,6 @@
 /** The operations on shared files, in their real child process. */
 import { execFileSync } from "node:child_process";
-import {
+import fs, {
   chmodSync,
   chownSync,
   linkSync,
@@ -13,10 +13,12 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { FileAccess } from "./file-access.ts";
+import { FILE_OPERATIONS } from "./file-operations.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -59,6 +61,24 @@ test("a file that has changed or appeared since the comparison is not replaced",
   expect([readFileSync(path, "utf8"), readdirSync(top)]).toEqual(["edit", ["shop.conf"]]);
   expect(await replace(await fingerprint())).toEqual({ ok: true, value: true });
   expect([readFileSync(path, "utf8"), readdirSync(top)]).toEqual(["new", ["shop.conf"]]);
+});
+
+test("an edit between the last comparison and the rename is put back", async () => {
+  writeFileSync(path, "old");
+  const found = await fingerprint();
+  const { renameSync } = fs;
+  const spy = vi.spyOn(fs, "renameSync").mockImplementationOnce((from, to) => {
+    writeFileSync(path, "edit");
+    renameSync(from, to);
+  });
+  syncBuiltinESMExports();
+  try {
+    expect(FILE_OPERATIONS.replace({ file: wanted(), found })).toBe(false);
+  } finally {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  }
+  expect([readFileSync(path, "utf8"), readdirSync(top)]).toEqual(["edit", ["shop.conf"]]);
 });
 
 test("a comparison removes the temporary files of a crash", async () => {
