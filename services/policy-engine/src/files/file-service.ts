@@ -163,7 +163,10 @@ async function list(
       if (!isReachable(parts, node)) return { node, states: null, otherwise: "offline" };
       const answer = await parts.queries.ask(node, query, ANSWER_TIMEOUT_MS);
       const states = answer?.$case === "fileStates" ? answer.value.states : null;
-      return { node, states, otherwise: "unknown" };
+      // A node that has just shut down still counts as reachable for a moment
+      const isMember = parts.engine.replica.nodes.get(node)?.condition === "member";
+      const isUp = isMember && isReachable(parts, node);
+      return { node, states, otherwise: isUp ? "unknown" : "offline" };
     }),
   );
   return files.map(({ path, version, owner, group, mode }) => {
