@@ -23,8 +23,8 @@ export interface Directory {
   /** The account as which this process acts, or null if it acts as itself. */
   readonly account: Account | null;
   /** Returns a path that stays in this directory even if the directory is renamed. */
-  entry(name: string): string;
-  sync(): void;
+  readonly entry: (name: string) => string;
+  readonly sync: () => void;
 }
 
 const { O_DIRECTORY, O_NOFOLLOW, O_RDONLY, S_IWGRP, S_IWOTH } = constants;

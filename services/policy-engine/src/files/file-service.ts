@@ -144,7 +144,7 @@ async function read(
     const bytes = Buffer.from(content, "base64");
     return { file: { path, content: bytes, owner, group, mode, makesDirectory }, version };
   }
-  const { file = null, failure } = await askForCopy(parts, node, path);
+  const { file, failure } = await askForCopy(parts, node, path);
   if (failure === "") return { file, version };
   throw new QuorateError("QUORATE_UNSAFE", `${node} cannot read ${path}: ${failure}`);
 }
