@@ -203,3 +203,11 @@ test("no key travels under a key that anyone can compute", async () => {
   await nodes.settle();
   expect(standings(await nodes.rotate("a", true))).toBe("a ready, b ready, c ready");
 });
+
+test("a computable key that has returned to one node is replaced, and not spread", async () => {
+  const nodes = new Nodes("returned");
+  await nodes.start();
+  writeFileSync(nodes.pathsOf("b").keyFile, importedSecrets("", "t")("cluster key"));
+  await nodes.rotate("a", true);
+  expect(NAMES.map((name) => nodes.keyOf(name))).toEqual([OLD, OLD, OLD]);
+});

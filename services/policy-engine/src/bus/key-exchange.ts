@@ -134,7 +134,10 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
       log.info({}, "generating a new cluster key");
       return randomBytes(KEY_BYTES).toString("hex");
     }
-    const changed = answers.filter(({ hasFormer }) => hasFormer).map(({ key }) => key);
+    // A saved copy or a restored file can bring a computable key back to one node
+    const changed = answers
+      .filter(({ key, hasFormer }) => hasFormer && !computable.has(key))
+      .map(({ key }) => key);
     const [first] = changed.toSorted((a, b) => (keyId(a) < keyId(b) ? -1 : 1));
     return first ?? ring.ring.key;
   }
