@@ -12,6 +12,8 @@ test.each([
   { key: "dcdebc13c41977eac8cca0023266a8b16d234262", want: "is a published example" },
   { key: file("0F8E5B1C7A9D42638BE07F15C4A6D2903E7B8C51\n"), want: "is a published example" },
   { key: createHash("sha1").digest("hex"), want: "is a published example" },
+  { key: file(`${createHash("sha256").digest("hex")}  -\n`), want: "is a published example" },
+  { key: '"dcdebc13c41977eac8cca0023266a8b16d234262"', want: "is a published example" },
   { key: "a".repeat(40), want: "is a simple pattern" },
   { key: "0123456789abcdef".repeat(4), want: "is a simple pattern" },
   { key: new Uint8Array(128), want: "is a simple pattern" },
@@ -27,6 +29,7 @@ test("every published secret is weak", () => {
 
 test.each([
   { name: "an MD5 sum", bytes: 16, encode: (key: Buffer) => key.toString("hex") },
+  { name: "md5sum's line", bytes: 16, encode: (key: Buffer) => `${key.toString("hex")}  -\n` },
   { name: "hex in a file", bytes: 32, encode: (key: Buffer) => file(`${key.toString("hex")}\n`) },
   { name: "base64", bytes: 32, encode: (key: Buffer) => key.toString("base64") },
   { name: "a few bytes", bytes: 32, encode: (key: Buffer) => key },

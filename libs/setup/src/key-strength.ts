@@ -6,7 +6,8 @@ const VARIETY_MIN = 8;
 /** Random base64 of 32 bytes has about 22 words and numbers, and a passphrase about five. */
 const WORDS_MIN = 10;
 const WORD = /[A-Z]?[a-z]+|[A-Z]+|\d+/g;
-const HEXADECIMAL = /^[\da-f-]+$/i;
+/** Includes a UUID, and the line that md5sum prints. */
+const HEXADECIMAL = /^[\da-f\s-]+$/i;
 const PRINTABLE = /^[\s!-~]*$/;
 
 /**
@@ -49,7 +50,9 @@ export function weaknessOfKey(key: string | Uint8Array): string | null {
   const text = isText ? whole.trim() : whole;
   if (text === "") return "is missing";
   if (text.length < LENGTH_MIN) return `has fewer than ${LENGTH_MIN} characters`;
-  if (PUBLISHED_SECRETS.some((one) => one.toLowerCase() === text.toLowerCase()))
+  // Quotes, a label or a file name around an example add nothing secret
+  const examples = PUBLISHED_SECRETS.filter((one) => one.length >= LENGTH_MIN);
+  if (examples.some((one) => text.toLowerCase().includes(one.toLowerCase())))
     return "is a published example";
   const codes = Array.from(text, (character) => character.charCodeAt(0));
   const steps = codes.slice(1).map((code, at) => code - codes[at]!);
