@@ -61,7 +61,7 @@ export const EXPLANATIONS: Readonly<Record<QuorateErrorCode, Explanation>> = {
     remedy: "Programs that handle the code need no change.",
   },
   QUORATE_UNSAFE: {
-    meaning: "The request was refused because it could damage data.",
+    meaning: "The request was refused because it would be unsafe.",
     cause:
       "For example: a user confirms that a node is off while it is still reachable; a command comes from an older DC; the node belongs to another cluster.",
     remedy:

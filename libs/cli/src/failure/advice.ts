@@ -78,7 +78,7 @@ export function adviceFor(code: QuorateErrorCode, attempt: Attempt): string {
     case "QUORATE_NOT_DC":
       return "There is no DC at the moment or it is changing. Try again in a few seconds.";
     case "QUORATE_UNSAFE":
-      return "Nothing was done, because it could damage data. Read the reason above and remove its cause first.";
+      return "Nothing was done, because it would be unsafe. Remove the cause named above first.";
     case "QUORATE_FORBIDDEN":
       return "Nothing was done. Ask an administrator to run `quorate user add NAME --role ROLE`, which grants a role and prints the login command.";
     case "QUORATE_OVERLOADED":
