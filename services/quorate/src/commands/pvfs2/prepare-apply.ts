@@ -108,6 +108,7 @@ export async function prepareApply(
     risks: [...risks, ...interrupted.map(({ resource }) => `${resource} is interrupted`)],
     obstacles: lost.map((node) => `${node} could no longer be fenced. Add it to the description`),
   };
+  preview.obstacles.push(...(await sharingObstacles(cli, found)));
   const fileSystems: PreparedFileSystem[] = [];
   for (const one of found) {
     const fileSystem = { ...one, failoverMs: await failoverMsOf(cli, description, one, after) };
@@ -205,6 +206,14 @@ function outageRisks(cli: Cli, { fileSystem, joining }: FileSystemPlan, cib: Cib
   if (joining.length === 0) return [];
   if (activityOf(cli, cib, daemonsOf(fileSystem)).active.length === 0) return [];
   return [`all servers of ${fileSystem.name} stop and start again. UNMOUNT ALL ITS CLIENTS FIRST`];
+}
+
+/** The cluster would refuse a new layout only when all servers have stopped. */
+async function sharingObstacles(cli: Cli, found: readonly FoundFileSystem[]): Promise<string[]> {
+  if (found.every(({ shared, layout }) => shared !== null && layout.added.length === 0)) return [];
+  const { conditions } = await (await cli.client()).status();
+  const weakKey = conditions.find(({ kind }) => kind === "weak-key");
+  return weakKey === undefined ? [] : [`the configuration cannot be shared. ${weakKey.text}`];
 }
 
 /** Somebody may run such a server by hand, which the cluster would not even see. */

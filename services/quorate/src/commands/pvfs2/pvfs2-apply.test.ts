@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { QuorateError } from "@quorate/core";
 import { type SimulatedCluster, startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
+import { weakKeyFinding } from "@quorate/health";
 import { CONF_PATH } from "@quorate/pvfs2";
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 
@@ -162,6 +163,14 @@ test.each([
   ],
 ])("%s is refused before the outage", async (_, prepare, want) => {
   expect(await expectUnchanged(107, await prepare(), "--yes")).toContain(want);
+});
+
+test("a computable cluster key, under which no file is shared, prevents the outage", async () => {
+  const conditions = [weakKeyFinding("ash", { which: "current", file: "cluster.key" })];
+  const status = await cluster.client.status();
+  vi.spyOn(cluster.client, "status").mockResolvedValue({ ...status, conditions });
+  await expectUnchanged(0, yaml(2));
+  expect(await expectUnchanged(107, yaml(3), "--yes --force")).toContain("openssl rand");
 });
 
 test("Ctrl-C during the stop starts the servers again, and says what is left", async () => {
