@@ -71,4 +71,14 @@ describe.runIf(HAS_UML)("a power cut during writes", { timeout: LIMIT_MS }, () =
       );
     }
   });
+
+  test("keeps an edit that was pushed just before", async () => {
+    const node = rack.machine("node1");
+    await node.must("mount -o remount,noauto_da_alloc /");
+    const file = "/etc/shop/shop.conf";
+    await node.must(`echo edited >${file} && quorate file push ${file}`, COMMAND_MS);
+    await node.powerCut();
+    await node.powerOn();
+    expect(await node.must("cat /run/at-boot/shop.conf")).toBe("edited\n");
+  });
 });

@@ -102,7 +102,8 @@ export const FILE_OPERATIONS: FileOperations = {
     const found = inDirectory({ path: dirname(file.path), create: false }, (directory) => {
       removeTemporaries(directory, name);
       const copy = readCopy(directory.entry(name));
-      if (digest(copy) !== digest(wanted)) requireOwner(directory, wanted);
+      if (digest(copy) === digest(wanted)) makeDurable(directory, name);
+      else requireOwner(directory, wanted);
       return { copy };
     });
     if (found === null && !file.makesDirectory) throw missingDirectory(file);
@@ -128,6 +129,20 @@ export const FILE_OPERATIONS: FileOperations = {
     return isReplaced;
   },
 };
+
+/** Editors seldom sync. After a power cut, an adopted file would look like a local change. */
+function makeDurable(directory: Directory, name: string): void {
+  const fd = openSync(directory.entry(name), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+  try {
+    // A read-only file system has nothing to sync
+    nullOn(["EINVAL", "EROFS"], () => {
+      fsyncSync(fd);
+      directory.sync();
+    });
+  } finally {
+    closeSync(fd);
+  }
+}
 
 /** Unlike a rename, a link does not replace a file that was created meanwhile. */
 function create(directory: Directory, name: string): boolean {
