@@ -1,4 +1,4 @@
-/** Decides which parameters of a resource refer to secrets. Source: ADR 0056. */
+/** Decides which parameters of a resource refer to secrets. */
 import { isValidSecretName, secretNameIn } from "./secret-reference.ts";
 import { isSecretName } from "./secrets.ts";
 

@@ -183,6 +183,7 @@ class Node {
       case "spawn":
         this.active = effect.active;
         return `spawn${effect.callId}`;
+      case "readSecrets":
       case "kill":
       case "reap":
         return `${effect.kind}${effect.callId}`;

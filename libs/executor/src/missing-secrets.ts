@@ -1,7 +1,7 @@
 /**
  * Decides the outcome of a call for which the node lacks a secret. Only a launch is refused. Any
  * other agent gets the reference itself, and so meets a wrong password: an empty one would make
- * `ocf:heartbeat:pgsql` exit with "not configured". Source: docs/adr/0056-secrets-of-resources.md.
+ * `ocf:heartbeat:pgsql` exit with "not configured". Skipping the probe would hide a copy.
  */
 import { OCF_EXIT } from "@quorate/ocf";
 import type { RunOutcome } from "./effect.ts";

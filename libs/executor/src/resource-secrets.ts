@@ -1,7 +1,11 @@
 /**
  * Gives agents the values of their `secret:NAME` parameters, and keeps the values with which a copy
  * runs until it has stopped. Operations, results and the history have only the references.
- * Source: docs/adr/0056-secrets-of-resources.md.
+ *
+ * - The values are on disk before the agent runs. They outlast a cleanup, but not a reboot.
+ * - A copy that a probe finds, and the target of a migration, keep the current values.
+ * - If a kept value has been revoked, only a reference to another name replaces it before the stop.
+ * - missing-secrets.ts has the rules for a secret that the node lacks.
  */
 import { type ResourceId, secretReferences } from "@quorate/core";
 import { OCF_EXIT } from "@quorate/ocf";

@@ -22,7 +22,7 @@ function setSecret(site, value, names = ["n1", "n2", "n3"]) {
 }
 
 /** db prefers n1, then n2. The nodes in `having` have the secret. */
-function cluster({ having = undefined, resources = withPassword(primitive("db")), ...rest } = {}) {
+function cluster({ having, resources = withPassword(primitive("db")), ...rest } = {}) {
   const constraints = resources.includes("<clone")
     ? ""
     : prefer("db", "n1", 50) + prefer("db", "n2", 20);
@@ -40,7 +40,7 @@ function running(options = {}) {
 }
 
 /** The distinct calls of the agent on a node, with the password that each got. */
-const calls = (site, node = "n1") => [
+const calls = (site, node = "n1"): string[] => [
   ...new Set(
     site.calls
       .filter((call) => call.node === node && call.resource === "db")

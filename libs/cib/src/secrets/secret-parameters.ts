@@ -1,4 +1,4 @@
-/** Finds the parameters of resources that begin with `secret:`. Source: ADR 0056. Pure. */
+/** Finds the parameters of resources that begin with `secret:`. Pure. */
 import {
   type Issue,
   SHARED_ITEMS_LEVEL,
