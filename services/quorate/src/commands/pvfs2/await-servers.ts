@@ -10,7 +10,7 @@ export interface Wait {
   readonly signal: AbortSignal;
 }
 
-/** @throws CommandFailure unless all are disabled and inactive, and the DC has no action for them */
+/** @throws CommandFailure unless all are disabled and inactive, with no action pending */
 export function awaitStops(cli: Cli, ids: readonly string[], wait: Wait): Promise<void> {
   const stops = new Map(ids.map((id) => [id, []]));
   return awaitStep(cli, `Stopping ${someOf(ids)}`, wait, async (seen) => {

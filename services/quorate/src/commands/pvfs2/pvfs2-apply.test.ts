@@ -1,4 +1,4 @@
-/** The order of the steps, and interruptions. integration-tests/src/systemd/pvfs2 has real files. */
+/** The order of the steps, and interruptions. The suite `orangefs` uses real shared files. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { QuorateError } from "@quorate/core";

@@ -50,7 +50,7 @@ export async function shareConf(
   return { file, version, text };
 }
 
-/** Returns a text about the running nodes that do not follow the shared version, if there are any. */
+/** Describes the running nodes that lack the shared version. Empty if there are none. */
 export async function copyFaults(cli: Cli, path: string): Promise<readonly string[]> {
   const lines = (await (await cli.client()).listFiles({ paths: [path] })).flatMap(problemLines);
   return lines.length === 0 ? [] : [`${path}: ${lines.join("\n")}`];
