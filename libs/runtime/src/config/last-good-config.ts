@@ -121,6 +121,13 @@ export class LastGood {
     }
   }
 
+  /** Replaces the copy of `file`, if there is one. File system errors propagate. */
+  async update(file: string, text: string): Promise<void> {
+    const copy = this.copyOf(file);
+    const known = await readFile(copy, "utf8").catch(() => null);
+    if (known !== null && known.trim() !== text.trim()) await writeDurable(copy, text, 0o600);
+  }
+
   /** Saves the configuration, writing only files that changed. File system errors propagate. */
   async keep({ text, env, network }: GoodConfig, named: readonly string[]): Promise<void> {
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });

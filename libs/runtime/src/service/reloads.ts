@@ -1,6 +1,6 @@
 /**
  * Applies configuration changes to a running service, one at a time. SIGHUP rereads the file, and
- * changes to network.json are picked up automatically.
+ * changes to network.json and to the cluster key are picked up automatically.
  */
 import { networkFileOf } from "../config/network-file.ts";
 import { FileWatch } from "../files/file-watch.ts";
@@ -16,6 +16,7 @@ export class Reloads {
   readonly #settings: ServiceSettings;
   readonly #take: TakeSettings;
   readonly #network: FileWatch<void>;
+  readonly #key: FileWatch<void>;
   #isRunning = false;
   /** True if a reload was requested since the last one began. */
   #isWanted = false;
@@ -27,6 +28,7 @@ export class Reloads {
     this.#take = take;
     const file = networkFileOf(settings.config.paths);
     this.#network = new FileWatch([file], () => settings.takeNetwork(take));
+    this.#key = new FileWatch(settings.keyFiles, () => settings.keepKey());
     process.on("SIGHUP", () => this.#requestReload());
   }
 
@@ -36,21 +38,23 @@ export class Reloads {
     this.#isRunning = true;
     this.#isWanted = false;
     if (wasWanted) this.#requestReload();
-    this.#network.schedule(POLL_MS, () => this.#pollNetwork());
+    this.#network.schedule(POLL_MS, () => this.#pollFiles());
   }
 
   /** Stops handling reloads, and waits for any reload in progress. */
   async end(): Promise<void> {
     this.#isRunning = false;
     this.#network.close();
+    this.#key.close();
     await this.#inProgress;
   }
 
-  #pollNetwork(): void {
+  #pollFiles(): void {
     if (this.#isPolling) return; // the disk may be hung
     this.#isPolling = true;
     this.#inProgress = this.#inProgress
       .then(() => (this.#isRunning ? this.#network.poll() : undefined))
+      .then(() => (this.#isRunning ? this.#key.poll() : undefined))
       .finally(() => void (this.#isPolling = false));
   }
 

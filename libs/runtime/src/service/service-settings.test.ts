@@ -1,11 +1,12 @@
-/** Tests how a running service follows changes to network.json. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+/** Tests how a running service follows changes to network.json and to the cluster key. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClusterNetwork, networkText, withAddress, withLink } from "@quorate/core";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { LastGood } from "../config/last-good-config.ts";
 import type { ReloadPlan } from "../config/plan-reload.ts";
+import { Reloads } from "./reloads.ts";
 import { ServiceSettings } from "./service-settings.ts";
 
 const NETWORK: ClusterNetwork = {
@@ -79,4 +80,22 @@ test("a service that fails to apply the change keeps its configuration", async (
   changed(withAddress(NETWORK, { node: "n2", address: "127.0.0.9", link: null }));
   await settings.takeNetwork(() => Promise.reject(new Error("no")));
   expect(settings.config.nats.servers).toContain("nats://127.0.0.2:4222");
+});
+
+test("a start without the key file uses the last usable key, and not a replaced one", async () => {
+  const options = { service: "policy-engine", file: configure(), env: {} } as const;
+  const settings = new ServiceSettings(options);
+  await settings.started();
+  vi.spyOn(process, "on").mockReturnValue(process);
+  const reloads = new Reloads(settings, async () => {});
+  onTestFinished(() => reloads.end());
+  reloads.begin();
+  const keyFile = join(dir, "key");
+  const saved = (): string => readFileSync(new LastGood(options).copyOf(keyFile), "utf8").trim();
+  writeFileSync(keyFile, "new-key-of-the-cluster\n");
+  await expect.poll(saved, { timeout: 10_000 }).toBe("new-key-of-the-cluster");
+  writeFileSync(keyFile, "truncated");
+  await settings.keepKey();
+  const { paths } = new ServiceSettings(options).config;
+  expect(readFileSync(paths.keyFile, "utf8")).toBe("new-key-of-the-cluster\n");
 });

@@ -15,6 +15,7 @@ import { type ServiceName, namedFiles } from "../config/referenced-files.ts";
 import { networkState } from "../config/network-file.ts";
 import { type ReloadPlan, planNetwork, planReload } from "../config/plan-reload.ts";
 import { verifyConfig } from "../config/verify-config.ts";
+import { readKey } from "../keys/packet-hmac.ts";
 import { type ServiceLogger, createLogger } from "../logger.ts";
 
 export interface SettingsOptions {
@@ -54,6 +55,12 @@ export class ServiceSettings {
     return this.#config;
   }
 
+  /** The file of the cluster key, if this service reads it. */
+  get keyFiles(): readonly string[] {
+    const named = namedFiles(this.#config, this.#options.service);
+    return named.filter(({ kind }) => kind === "cluster key").map(({ file }) => file);
+  }
+
   /**
    * Call once the service is running. Saves the configuration, so that later starts can fall back
    * to it.
@@ -69,6 +76,18 @@ export class ServiceSettings {
       this.#lastGood.refuse(this.#source, message);
     } catch (error) {
       this.log.warn({ why: reasonOf(error) }, "cannot record the failed start");
+    }
+  }
+
+  /** Saves a new cluster key, so that no later start falls back to one that may have leaked. */
+  async keepKey(): Promise<void> {
+    for (const file of this.keyFiles) {
+      // The key ring reports an unusable file
+      const key = await readKey(file).catch(() => null);
+      if (key === null) continue;
+      await this.#lastGood.update(file, `${key}\n`).catch((error: unknown) => {
+        this.log.warn({ why: reasonOf(error) }, "cannot save a copy of the new cluster key");
+      });
     }
   }
 
