@@ -19,6 +19,7 @@ sub parameters {
             . 'That network must be there at each start, so the card needs an address of its own.'],
         ['cidr_netmask', 'string', '', 'prefix length',
             'Such as 24. Default: that of the network that has the address.'],
+        ['netmask', 'string', '', 'old name of cidr_netmask'],
         ['broadcast', 'string', '', 'broadcast address',
             'IPv4: an address, or + or - for host bits of ones or zeros. Default: that of the '
             . "card's own address in that network."],
@@ -116,7 +117,7 @@ sub wanted_card {
 # accepts the old parameter name `netmask` and a dotted netmask.
 sub wanted_bits {
     my $text = parameter('cidr_netmask');
-    $text = $ENV{OCF_RESKEY_netmask} // '' if $text eq '';
+    $text = parameter('netmask') if $text eq '';
     return $text if $text eq '' || $text =~ /^[1-9]\d{0,2}\z/;
     my $mask = parse_address($text) // return undef;
     my ($ones) = unpack('B*', $mask) =~ /^(1+)0*\z/ or return undef;
@@ -141,7 +142,7 @@ sub checked_parameters {
     refuse('a link-local address needs parameter nic') if $card eq '' && is_link_local($address);
     refuse("not a label: $label") if $label =~ /\s/;
     my $bits = wanted_bits();
-    refuse('not a prefix length: ' . (parameter('cidr_netmask') || $ENV{OCF_RESKEY_netmask}))
+    refuse('not a prefix length: ' . (parameter('cidr_netmask') || parameter('netmask')))
         if !defined $bits || $bits ne '' && $bits > 8 * length $address;
     check_sharing();
     check_numbers();

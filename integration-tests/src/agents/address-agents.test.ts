@@ -626,7 +626,7 @@ describe.runIf(canCompareAgents)("IPaddr2", () => {
     const theirs = parametersOf(join(root, "resource.d/heartbeat/IPaddr2"));
     expect(theirs).toContain("ip");
     const newer = ["check_link_status", "link_grace_period"];
-    expect(parametersOf(agent)).toEqual([...new Set([...theirs, ...newer])].sort());
+    expect(parametersOf(agent)).toEqual([...new Set([...theirs, ...newer, "netmask"])].sort());
   });
 
   test("announces the address before start returns, and does not hold its output open", async () => {

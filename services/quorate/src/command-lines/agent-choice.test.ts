@@ -123,12 +123,14 @@ test.each(
 });
 
 const IP = '<nvpair id="vip-1" name="ip" value="192.0.2.9"/>';
+const MASK = '<nvpair id="vip-2" name="netmask" value="255.255.255.0"/>';
 const SCRIPT = '<nvpair id="vip-2" name="local_start_script" value="/bin/true"/>';
 
 test.each([
   { set: `<attributes>${IP}</attributes>`, stored: null, want: "quorate:IPaddr2" },
   { set: `<attributes>${IP}</attributes>`, stored: "quorate:IPaddr2", want: "quorate:IPaddr2" },
   { set: `<attributes>${IP}</attributes>`, stored: "heartbeat:IPaddr", want: "heartbeat:IPaddr" },
+  { set: `<attributes>${IP}${MASK}</attributes>`, stored: null, want: "quorate:IPaddr2" },
   { set: `<attributes>${IP}${SCRIPT}</attributes>`, stored: null, want: "heartbeat:IPaddr" },
   { set: IP, stored: null, want: "heartbeat:IPaddr" },
 ])("IPaddr over the stored $stored becomes $want (%#)", async ({ set, stored, want }) => {
