@@ -89,13 +89,12 @@ test.each([{ secure: true }, { secure: false }])(
       0o600, 0o600, 0o600,
     ]);
     // No log, store or event has either key, and no configuration accepts the old one
-    const holders = spawnSync("grep", ["-rlF", "-e", key, "-e", WEAK, cluster.layout.dir])
-      .stdout.toString()
-      .trim()
-      .split("\n");
-    expect(
-      holders.filter((file) => !/\/cluster\.key(?:\.common)?$|\.last-good\//.test(file)),
-    ).toEqual([]);
+    const holders = (text: string): string[] =>
+      spawnSync("grep", ["-rlF", "-e", text, cluster.layout.dir]).stdout.toString().match(/.+/g) ??
+      [];
+    const isKeyFile = (file: string) => /\/cluster\.key(?:\.common)?$|\.last-good\//.test(file);
+    expect(holders(key)).toContain(keyFile("node1"));
+    expect([...holders(WEAK), ...holders(key).filter((file) => !isKeyFile(file))]).toEqual([]);
     const rotate = async (): Promise<boolean> =>
       (await cluster.cli("node1", "keys", "rotate")).code === 0;
     await cluster.until("a rotation under the new key", rotate, 2 * STEP_TIMEOUT_MS);
