@@ -70,6 +70,8 @@ export function refusalOf(
     return "this call is allowed only locally on a node, for its administrators";
   if (caller.kind === "node") return null;
   if (caller.kind === "stranger") return UNKNOWN_CALLER;
+  if (right === "readSecrets" && caller.loginId !== undefined)
+    return "the web console cannot read secrets or shared files";
   const { user } = caller;
   const permissions = permissionsOf(cib, user);
   if (permissions.length === 0) return withoutRights(cib, user);

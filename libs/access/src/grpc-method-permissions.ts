@@ -27,6 +27,8 @@ export type CallRight =
   | "operate"
   /** Needs write access to everything. */
   | "administer"
+  /** Like `administer`, but not from the web console. Used for responses that cannot be masked. */
+  | "readSecrets"
   /**
    * Allowed only through the node's main socket, which the node's services and administrators use.
    */
@@ -114,7 +116,7 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     SetSecret: "administer",
     ListSecrets: "administer",
     RemoveSecret: "administer",
-    ExportSecrets: "administer",
+    ExportSecrets: "readSecrets",
   },
   "policy.v1.SessionService": {
     CreateTicket: "observe",
@@ -126,7 +128,7 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     PushFile: "administer",
     ShareFile: "administer",
     ListFiles: "observe",
-    ReadFile: "administer",
+    ReadFile: "readSecrets",
     RestoreFile: "administer",
     ForgetFile: "administer",
   },

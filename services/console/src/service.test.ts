@@ -185,6 +185,15 @@ describe("logins", () => {
     onTestFinished(() => session.close());
     await expect(session.createTicket()).rejects.toThrow("cannot create login links");
   });
+
+  test("even an administrator's session can read no secret and no shared file", async () => {
+    const proof = { get: async () => admin.split(/[=.]/)[1], forget() {} };
+    const session = connectClient({ address: `unix:${socket()}`, proof });
+    onTestFinished(() => session.close());
+    expect(await session.listSecrets()).toEqual([]);
+    await expect(session.exportSecrets()).rejects.toThrow("web console");
+    await expect(session.readFile({ path: "/srv/shop.conf" })).rejects.toThrow("web console");
+  });
 });
 
 describe("actions", () => {

@@ -4,13 +4,12 @@ import { expect, test } from "vitest";
 import { createSecretService } from "./secret-service.ts";
 
 /** Makes one call to a service whose log accepts nothing. Returns the answer or the error's text. */
-function call(method: string, cluster: { secure: boolean; featureLevel: number }, caller?: object) {
+function call(method: string, cluster: { secure: boolean; featureLevel: number }) {
   const { secure, featureLevel } = cluster;
   const { implementation } = createSecretService({
     config: { node: "n1", secure },
     engine: { replica: { featureLevel, documents: new Map() } },
     requests: { ask: async () => ({}), submit: () => Promise.reject(new Error("submitted")) },
-    ...(caller === undefined ? {} : { callerOf: () => caller }),
     weakKey: () => null,
     clock: systemClock,
     log: silentLogger,
@@ -30,10 +29,4 @@ test.each([
   for (const method of ["setSecret", "listSecrets", "removeSecret"])
     expect(await call(method, cluster)).toContain(cluster.remedy);
   expect(await call("exportSecrets", cluster)).toEqual({ secrets: [] });
-});
-
-test("a session of the web console cannot read the values", async () => {
-  const session = { kind: "user", user: { name: "admin" }, loginId: "1" };
-  const cluster = { secure: true, featureLevel: SHARED_ITEMS_LEVEL };
-  expect(await call("exportSecrets", cluster, session)).toContain("web console");
 });

@@ -1,6 +1,5 @@
 /** SecretService: sets, lists and removes the shared secrets. Only administrators may call it. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { seesSecrets } from "@quorate/access";
 import {
   QuorateError,
   type SharedSecret,
@@ -27,7 +26,6 @@ import type { NodeQueries } from "../bus/node-queries.ts";
 import { submitDocument } from "../calls/document-changes.ts";
 import { type SharingParts, requirePrivateBus, requireSharing } from "../calls/require-sharing.ts";
 import type { Requests } from "../calls/submit-to-log.ts";
-import type { CallerOf } from "../listeners/access-guard.ts";
 import {
   type NodeSecrets,
   type SecretAnswers,
@@ -41,8 +39,6 @@ export interface SecretServiceParts extends SharingParts {
   readonly requests: Requests;
   readonly queries: Pick<NodeQueries, "ask">;
   readonly clock: Pick<Clock, "nowMs" | "wallMs">;
-  /** Identifies the caller. If absent, every caller is a node's administrator. */
-  readonly callerOf?: CallerOf;
   readonly log: Logger;
 }
 
@@ -51,7 +47,7 @@ const SPREAD_MS = 3_000;
 const POLL_MS = 100;
 
 export function createSecretService(parts: SecretServiceParts): RpcService {
-  const { config, engine, requests, queries, clock, callerOf, log } = parts;
+  const { config, engine, requests, queries, clock, log } = parts;
   const { replica } = engine;
   const nodes = { node: config.node, engine, queries };
 
@@ -126,9 +122,7 @@ export function createSecretService(parts: SecretServiceParts): RpcService {
     return { usedBy, localOn, unreachable: nodesWhere(answers, (one) => one === null) };
   }
 
-  function exportAll(_request: object, call: object): ExportSecretsResponseProto {
-    if (callerOf !== undefined && !seesSecrets(replica.cib, callerOf(call)))
-      throw new QuorateError("QUORATE_FORBIDDEN", "the web console cannot read secrets");
+  function exportAll(): ExportSecretsResponseProto {
     return { secrets: sorted().map(([name, { value }]) => ({ name, value })) };
   }
 

@@ -164,6 +164,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
     });
   const documents = createDocumentService(parts);
   const files = createFileService({ ...parts, queries, witnesses, files: given.files.local });
+  const secrets = createSecretService({ ...parts, queries });
   const users = { ...parts, disk, agentSecrets, reviewer };
   const alerts = createNotifyService({ ...parts, missing: () => tasks.recipients.missing });
   const machines = createPreflightService({ engine, requests, preflight, checkReadiness, log });
@@ -179,7 +180,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
       withStandard([
         ...servicesFor(callerOf),
         createUserService({ ...users, callerOf }),
-        createSecretService({ ...parts, queries, callerOf }),
+        secrets,
         createSessionService({ ...parts, logins, callerOf }),
         createDocumentService({ ...parts, callerOf }),
         files,
@@ -198,7 +199,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   const local = await serve(serviceAddress(config.paths.run, "policy-engine"), [
     ...services,
     createUserService(users),
-    createSecretService({ ...parts, queries }),
+    secrets,
     createSessionService({ ...parts, logins }),
     recovery,
     watchdog,
