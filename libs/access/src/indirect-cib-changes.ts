@@ -1,10 +1,11 @@
 /**
  * Checks the indirect effects of a non-administrator's change: effects on other elements through
- * references, revealed secrets, and disabled fence devices. Pure.
+ * references, revealed or assigned secrets, and disabled fence devices. Pure.
  */
 import {
   type PrivateParameters,
   SECRET_MASK,
+  type SecretAssignment,
   VALUE_ATTRIBUTES,
   type XmlElement,
   agentName,
@@ -18,7 +19,9 @@ import {
   indexElements,
   maskSecrets,
   referenceResolver,
+  secretAssignments,
 } from "@quorate/cib";
+import { referredSecret } from "@quorate/core";
 import { type Permission, accessMap } from "./cib-element-access-levels.ts";
 import { unreadableElements } from "./readable-cib.ts";
 import { refusedChange } from "./write-access.ts";
@@ -38,6 +41,7 @@ export function refusedEffect(change: Change): string | null {
     (isExpanded ? refusedReference(change) : null) ??
     (isExpanded ? refusedSharedChange(before, after, change.permissions) : null) ??
     revealedSecret(change) ??
+    assignedSecret(change) ??
     disabledDevice(before, after)
   );
 }
@@ -133,6 +137,22 @@ function revealedSecret({ before, after, privateParameters }: Change): string | 
     }
   }
   return null;
+}
+
+/**
+ * Checks whether an agent would get a `secret:NAME` that it did not get in the same parameter. The
+ * user could otherwise pick any secret, and an agent that sends it to a host of their choice.
+ */
+function assignedSecret({ before, after }: Change): string | null {
+  const keyOf = ({ resource, definition, parameter, value }: SecretAssignment): string =>
+    JSON.stringify([attribute(resource, "id"), agentName(definition), parameter, value]);
+  const known = new Set(secretAssignments(before).map(keyOf));
+  const added = secretAssignments(after).find(
+    (one) => referredSecret(one.value) !== null && !known.has(keyOf(one)),
+  );
+  if (added === undefined) return null;
+  const place = `${added.parameter} of ${attribute(added.resource, "id")}`;
+  return `use a secret for ${place}: that needs the administrator role`;
 }
 
 /**

@@ -231,7 +231,13 @@ export {
   UNVERIFIED_ATTRIBUTE,
 } from "./unverified-attribute.ts";
 export { UNREPORTED_WORK } from "./dc-work.ts";
-export { secretErrors, secretParameters, secretUses } from "./secrets/secret-parameters.ts";
+export {
+  secretAssignments,
+  secretErrors,
+  secretParameters,
+  secretUses,
+} from "./secrets/secret-parameters.ts";
+export type { SecretAssignment } from "./secrets/secret-parameters.ts";
 export { RESTORED_PREFIX } from "./secrets/find-secrets.ts";
 export type { DcWork } from "./dc-work.ts";
 export { interleaveWarnings } from "./check/interleave-warnings.ts";

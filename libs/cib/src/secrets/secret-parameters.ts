@@ -11,7 +11,7 @@ import { referenceResolver } from "../references.ts";
 import type { XmlElement } from "../types.ts";
 import { attribute, child, children } from "../xml/element.ts";
 import { memoized } from "../xml/memoize.ts";
-import { pairsOf, parameterOwners } from "./find-secrets.ts";
+import { type ParameterOwner, pairsOf, parameterOwners } from "./find-secrets.ts";
 
 export interface SecretParameter {
   /** A primitive with an OCF agent. It may inherit the parameter. */
@@ -23,20 +23,33 @@ export interface SecretParameter {
   readonly isAllowed: boolean;
 }
 
+export interface SecretAssignment extends Pick<ParameterOwner, "resource" | "definition"> {
+  readonly parameter: string;
+  /** Begins with `secret:`. */
+  readonly value: string;
+}
+
 /** Ignores rules, and so includes every value that a resource may get on some node. */
 export function secretParameters(root: XmlElement): readonly SecretParameter[] {
+  return secretAssignments(root).flatMap(({ resource, definition, parameter, value }) => {
+    const { class: standard, provider = null, type = "" } = definition.attributes;
+    if (standard !== "ocf") return [];
+    const isAllowed = mayHoldSecret({ class: standard, provider, type }, parameter);
+    return { resource, parameter, name: referredSecret(value), isAllowed };
+  });
+}
+
+/** Like `secretParameters`, for primitives of every class, and so for fence devices too. */
+export function secretAssignments(root: XmlElement): readonly SecretAssignment[] {
   const configuration = child(root, "configuration") ?? root;
   if (!mentionsSecret(configuration)) return [];
   const resolve = referenceResolver(root);
   const defaults = children(configuration, "rsc_defaults").flatMap((one) => pairsOf(one, resolve));
   return parameterOwners(configuration, resolve).flatMap(({ resource, definition, pairs }) => {
-    const { class: standard, provider = null, type = "" } = definition.attributes;
-    if (resource.name !== "primitive" || standard !== "ocf") return [];
+    if (resource.name !== "primitive") return [];
     return [...pairs, ...defaults].flatMap(({ name: parameter, holder }) => {
       const value = attribute(holder, "value") ?? "";
-      if (secretNameIn(value) === null) return [];
-      const isAllowed = mayHoldSecret({ class: standard, provider, type }, parameter);
-      return { resource, parameter, name: referredSecret(value), isAllowed };
+      return secretNameIn(value) === null ? [] : { resource, definition, parameter, value };
     });
   });
 }

@@ -184,10 +184,27 @@ describe("a user who may write one resource", () => {
       "refer to a set with a secret",
       '<primitive id="db"><instance_attributes id-ref="pdu-i"/></primitive>',
     ],
+    ["give its agent a shared secret", withSet(pair("port", "secret:root"))],
+    ["give a fence device a shared secret", '<nvpair id="pdu-pw" value="secret:root"/>'],
     ["rename its password", '<nvpair id="db-pw" name="port"/>'],
     ["disable a fence device", meta("primitive", "pdu", pair("target-role", "Stopped"))],
   ])("cannot %s", async (_name, xml) => {
     await expectRefusal(FORBIDDEN, () => change("db-team", "modify", "resources", xml));
+  });
+
+  test("can keep a shared secret that it was given, but not move it", async () => {
+    const attempt = (xml) => change("db-team", "modify", "resources", xml);
+    await change("root", "modify", "resources", withSet(pair("login", "secret:db")));
+    await change("root", "modify", "resources", '<nvpair id="web-port" value="secret:web"/>');
+    expect(await attempt('<nvpair id="db-licence" value="other"/>')).toMatchObject({ code: 0 });
+    const moves = [
+      '<nvpair id="new" name="port"/>',
+      '<nvpair id="new" value="secret:web"/>',
+      '<primitive id="db" type="Other"/>',
+      withSet('<nvpair id-ref="web-port" name="port"/>'),
+      parameter("pdu", '<nvpair id="copy" name="login" value="secret:db"/>'),
+    ];
+    for (const xml of moves) await expectRefusal(FORBIDDEN, () => attempt(xml));
   });
 
   test("cannot change the agent that marks a parameter private", async () => {
