@@ -3,6 +3,7 @@
  * output.
  */
 import { resolve } from "node:path";
+import { reasonOf } from "@quorate/core";
 import type { CliEnvironment } from "./environment.ts";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
 
@@ -54,7 +55,7 @@ async function write(
   } catch (error) {
     throw new CommandFailure(
       EXIT.cannotCreate,
-      `${file} cannot be written: ${(error as NodeJS.ErrnoException).code ?? String(error)}`,
+      `${file} cannot be written: ${(error as NodeJS.ErrnoException).code ?? reasonOf(error)}`,
     );
   }
 }

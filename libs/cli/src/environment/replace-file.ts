@@ -1,5 +1,5 @@
 /** Atomic file replacement: the file has either the new content or the old. */
-import { chmod, chown, realpath, stat, writeFile } from "node:fs/promises";
+import { chmod, chown, lstat, realpath, stat, writeFile } from "node:fs/promises";
 
 const MODE = 0o600;
 const PERMISSIONS = 0o7777;
@@ -20,8 +20,14 @@ export async function replaceFile(
   content: string,
   { keepsOwner = false, mode = MODE }: ReplaceOptions = {},
 ): Promise<void> {
-  const target = await realpath(path).catch(() => path);
-  const known = await stat(target).catch(() => null);
+  const entry = await lstat(path).catch(() => null);
+  const isLink = entry?.isSymbolicLink() === true;
+  const isForeign = entry !== null && entry.uid !== 0 && entry.uid !== process.getuid?.();
+  // A file for the user alone may have secrets, so no other account may choose where it goes
+  if (!keepsOwner && isForeign && (isLink || entry.isFIFO()))
+    throw new Error("it is another account's link or pipe. Choose another path");
+  const target = isLink ? await realpath(path).catch(() => path) : path;
+  const known = isLink ? await stat(target).catch(() => null) : entry;
   if (known !== null && !known.isFile()) return writeFile(target, content);
   const { writeDurable } = await import("@quorate/runtime"); // imported lazily: takes 0.5 s to load
   if (!keepsOwner || known === null) return writeDurable(target, content, mode);
