@@ -22,8 +22,9 @@ describe.runIf(HAS_MACHINES)("a witness", { timeout: LIMIT_MS }, () => {
 
   test("joins, and counts as healthy", async () => {
     const output = await on("node1", "quorate init --cluster web");
-    const [join] = /quorate join \S+ --token \S+/.exec(output)!;
-    await on("node2", join);
+    const [join, command, token] = /(quorate join \S+) --token (\S+)/.exec(output)!;
+    const piped = await on("node2", `echo ${token} | ${command} --token -`);
+    expect(piped).toContain("node2 has joined the cluster web");
     expect(await on(WITNESS, `${join} --witness`)).toContain("Online: node1, node2, node3");
     expect((await cluster.status(WITNESS)).votes).toMatchObject({ present: 3, expected: 3 });
     await on("node1", "quorate wait healthy --timeout 2min");
