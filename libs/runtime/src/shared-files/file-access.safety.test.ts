@@ -8,6 +8,7 @@ import fs, {
   mkdtempSync,
   readFileSync,
   readdirSync,
+  renameSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -19,6 +20,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { FileAccess } from "./file-access.ts";
 import { FILE_OPERATIONS } from "./file-operations.ts";
+import { resolveLinks } from "./safe-directory.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -66,10 +68,10 @@ test("a file that has changed or appeared since the comparison is not replaced",
 test("an edit between the last comparison and the rename is put back", async () => {
   writeFileSync(path, "old");
   const found = await fingerprint();
-  const { renameSync } = fs;
+  const rename = fs.renameSync;
   const spy = vi.spyOn(fs, "renameSync").mockImplementationOnce((from, to) => {
     writeFileSync(path, "edit");
-    renameSync(from, to);
+    rename(from, to);
   });
   syncBuiltinESMExports();
   try {
@@ -85,6 +87,23 @@ test("a comparison removes the temporary files of a crash", async () => {
   for (const kind of ["new", "old"]) writeFileSync(join(top, `.shop.conf.quorate-${kind}~`), "");
   expect(await access.perform(path, "compare", wanted())).toMatchObject({ value: { found: null } });
   expect(readdirSync(top)).toEqual([]);
+});
+
+test("no link in a sticky directory is followed, since anyone can move root's there", async () => {
+  chmodSync(top, 0o1777);
+  symlinkSync(join(top, "elsewhere"), join(top, "link"));
+  path = join(top, "link", "shop.conf");
+  expect(await access.perform(path, "locate", { path, others: [] })).toEqual(failure("redirect"));
+});
+
+test("a link that is replaced before its check does not decide the path", () => {
+  const link = join(top, "link");
+  symlinkSync(join(top, "unchecked"), link);
+  const replaceLink = (): void => {
+    rmSync(link);
+    symlinkSync(join(top, "checked"), link);
+  };
+  expect(resolveLinks(link, replaceLink)).toBe(join(top, "checked"));
 });
 
 test("the longest name can be written", async () => {
@@ -156,6 +175,62 @@ describe.runIf(process.getuid?.() === 0)("in a directory of another account", ()
     expect(await access.perform(path, "locate", { path, others: [] })).toEqual(failure("redirect"));
     expect(await read()).toEqual(failure("not a directory"));
     expect(await replace(null, "nobody")).toEqual(failure("not a directory"));
+  });
+
+  test("a FIFO, a device and a huge file are neither read nor replaced", async () => {
+    const kinds = [
+      { make: ["mkfifo", path], why: "not a regular file" },
+      { make: ["ln", "-s", "/dev/zero", path], why: "symbolic link" },
+      { make: ["truncate", "-s", "1T", path], why: "larger than 16 MiB" },
+    ];
+    for (const { make, why } of kinds) {
+      execFileSync(make[0]!, make.slice(1));
+      expect([await read(), await replace("any", "nobody")]).toEqual([failure(why), failure(why)]);
+      rmSync(path);
+      expect(readdirSync(theirs)).toEqual([]);
+    }
+  });
+
+  test("a hard link in place of a temporary file is not written through", async () => {
+    for (const kind of ["new", "old"])
+      linkSync(rootOnly, join(theirs, `.shop.conf.quorate-${kind}~`));
+    expect(await replace(null, "nobody")).toEqual({ ok: true, value: true });
+    expect(statSync(rootOnly)).toMatchObject({ uid: 0, nlink: 1 });
+  });
+
+  test("a directory that it makes in a sticky one gets no file of root's", async () => {
+    chmodSync(top, 0o1777);
+    const file = { ...wanted("root"), makesDirectory: true };
+    expect(await access.perform(path, "replace", { file, found: null })).toEqual(
+      failure("must own"),
+    );
+    expect(readdirSync(theirs)).toEqual([]);
+  });
+
+  test("a directory that is exchanged for a link during writes redirects none", async () => {
+    const inner = join(theirs, "conf.d");
+    mkdirSync(inner);
+    chownSync(inner, uid, gid);
+    const open = join(top, "open");
+    mkdirSync(open);
+    chownSync(open, uid, gid);
+    symlinkSync(open, join(theirs, "link"));
+    const rotate = (): void => {
+      renameSync(inner, join(theirs, "aside"));
+      renameSync(join(theirs, "link"), inner);
+      renameSync(join(theirs, "aside"), join(theirs, "link"));
+    };
+    const timer = setInterval(rotate, 1);
+    const outcomes = new Set<boolean>();
+    try {
+      for (let round = 0; round < 100 || outcomes.size < 2; round++) {
+        path = join(inner, `${round}.conf`);
+        outcomes.add((await replace(null, "nobody")).ok);
+      }
+    } finally {
+      clearInterval(timer);
+    }
+    expect(readdirSync(open)).toEqual([]);
   });
 
   test("a second account below it is refused", async () => {

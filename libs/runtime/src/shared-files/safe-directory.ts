@@ -15,7 +15,7 @@ import {
   openSync,
   readlinkSync,
 } from "node:fs";
-import { dirname, isAbsolute, join } from "node:path";
+import { isAbsolute, join } from "node:path";
 import { type Account, groupsOf, requireAccount } from "./accounts.ts";
 import { FileFailure, nullOn } from "./file-failure.ts";
 
@@ -44,28 +44,34 @@ export function resolveLinks(path: string, onLink: (link: string) => void = () =
   let links = 0;
   for (let name = rest.shift(); name !== undefined; name = rest.shift()) {
     const next = join(resolved, name);
-    const target = nullOn(["EINVAL", "ENOENT", "ENOTDIR", "EACCES"], () => readlinkSync(next));
-    if (target === null) {
+    if (nullOn(["EINVAL", "ENOENT", "ENOTDIR", "EACCES"], () => readlinkSync(next)) === null) {
       resolved = next;
       continue;
     }
     if (++links > LINKS_MAX) throw new FileFailure(`${path} has a loop of symbolic links`);
     onLink(next);
+    // Before its check, it may have been another link
+    const target = readlinkSync(next);
     rest.unshift(...target.split("/"));
     if (isAbsolute(target)) resolved = "/";
   }
   return resolved;
 }
 
-/** @throws FileFailure if another account can have made the link, whose path has no other link. */
+/**
+ * Checks from the top, so that no account can exchange a component that has passed.
+ * @throws FileFailure if another account can have put the link there. Its path has no other link.
+ */
 export function requireOwnLink(link: string): void {
-  let isChangeable = !isOwn(lstatSync(link));
-  for (let path = link; path !== "/" && !isChangeable;) {
-    path = dirname(path);
-    const stats = lstatSync(path);
-    isChangeable = !isOwn(stats) || sharedWriteBits(stats) !== 0;
-  }
-  if (isChangeable) throw new FileFailure(`another account can redirect the symbolic link ${link}`);
+  const names = link.split("/").slice(1);
+  const isFixed = (_: string, depth: number): boolean => {
+    const stats = lstatSync(join("/", ...names.slice(0, depth)));
+    // An account can move a link of root's into a sticky directory, but no directory of root's
+    const mode = depth === names.length - 1 ? stats.mode & ~STICKY : stats.mode;
+    return stats.isDirectory() && isOwn(stats) && sharedWriteBits({ mode }) === 0;
+  };
+  if (!names.every(isFixed) || !isOwn(lstatSync(link)))
+    throw new FileFailure(`another account can redirect the symbolic link ${link}`);
 }
 
 /**
@@ -143,7 +149,7 @@ function isOwn({ uid }: Ownership): boolean {
   return uid === 0 || uid === OWN_ID;
 }
 
-function sharedWriteBits({ mode }: Ownership): number {
+function sharedWriteBits({ mode }: Pick<Stats, "mode">): number {
   return (mode & STICKY) === 0 ? mode & (S_IWGRP | S_IWOTH) : 0;
 }
 

@@ -1,12 +1,12 @@
 /** The refusals that a running test cluster cannot show, because its service would refuse first. */
-import { mkdtempSync, readdirSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { parseXml } from "@quorate/cib";
 import { SHARED_ITEMS_LEVEL } from "@quorate/core";
 import { NO_FILE } from "@quorate/policy-engine";
 import { silentLogger } from "@quorate/runtime";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { filePorts } from "./file-ports.ts";
 import { createFileService } from "./file-service.ts";
 import { LocalFiles } from "./local-files.ts";
@@ -31,6 +31,22 @@ test.each([
   expect(await files.compare({ ...FILE, ...change })).toEqual(refusal);
   expect(await files.replace({ ...FILE, ...change }, NO_FILE)).toEqual(refusal);
   expect(readdirSync(top)).toEqual(["alias"]);
+});
+
+test.each([
+  ["/", "etc/hosts", "network setting"],
+  ["/etc/../etc//", "shadow", "who can log in"],
+  ["/var/run", "x", "outlast a reboot"],
+  ["/bin", "x", "installed system"],
+  ["/proc/self/root/etc", "fstab", "booting"],
+])("a link to %s does not make %s shareable", { timeout: 60_000 }, async (target, name, why) => {
+  const link = join(top, "link");
+  symlinkSync(target, link);
+  onTestFinished(() => unlinkSync(link));
+  expect(await files.locate(join(link, name))).toEqual({
+    ok: false,
+    error: expect.stringContaining(why),
+  });
 });
 
 test("a node without `secure: true` writes nothing", async () => {
