@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import {
   type BigIntStats,
+  type Stats,
   closeSync,
   constants,
   fchmodSync,
@@ -34,6 +35,8 @@ export interface FoundFile extends LocalFile {
   readonly fingerprint: string;
   /** Why this file could not be written here as it is. Otherwise empty. */
   readonly flaw: string;
+  /** True if its directory keeps out accounts that its own mode admits. */
+  readonly reliesOnDirectory: boolean;
 }
 
 export interface WantedFile extends LocalFile {
@@ -63,7 +66,7 @@ interface Copy {
   readonly mode: number;
 }
 
-const { O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = constants;
+const { O_NOFOLLOW, O_NONBLOCK, O_RDONLY, S_IRWXG, S_IRWXO, S_IXGRP, S_IXOTH } = constants;
 /** A larger local file can be neither compared nor kept. */
 const READ_BYTES_MAX = 16 * 1_048_576;
 /** Leaves room for the affixes of a temporary file within the 255 bytes of a name. */
@@ -76,12 +79,13 @@ export const FILE_OPERATIONS: FileOperations = {
   }),
 
   read(path) {
-    const { copy, account } =
+    const { copy, account, around } =
       inDirectory({ path: dirname(path), create: false }, (directory) => ({
         copy: readCopy(directory.entry(basename(path))),
         account: directory.account,
+        around: lstatSync(directory.entry(".")),
       })) ?? {};
-    if (!copy) return null;
+    if (!copy || !around) return null;
     const { bytes, uid, gid, mode } = copy;
     const owner = findAccount("user", uid)?.name ?? String(uid);
     const group = findAccount("group", gid)?.name ?? String(gid);
@@ -93,6 +97,7 @@ export const FILE_OPERATIONS: FileOperations = {
       mode,
       fingerprint: digest(copy)!,
       flaw,
+      reliesOnDirectory: reliesOn(around, copy),
     };
   },
 
@@ -194,6 +199,12 @@ function ownerFlaw(account: Account | null, { uid }: Copy): string {
   if (account === null || account.id === uid) return "";
   const { name } = account;
   return `${name} can change its directory, and so must own it (chown ${name}: FILE)`;
+}
+
+function reliesOn(directory: Stats, { gid, mode }: Copy): boolean {
+  if ((directory.mode & S_IXOTH) !== 0) return false;
+  const admitsGroup = (directory.mode & S_IXGRP) !== 0 && directory.gid === gid;
+  return (mode & (admitsGroup ? S_IRWXO : S_IRWXO | S_IRWXG)) !== 0;
 }
 
 function missingDirectory({ path }: WantedFile): FileFailure {

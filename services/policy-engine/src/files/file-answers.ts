@@ -39,6 +39,7 @@ export async function localFile(
     failure,
     flaw: "",
     basedOn: 0,
+    reliesOnDirectory: false,
   });
   try {
     await checkFiles(parts, [path]);
@@ -50,12 +51,13 @@ export async function localFile(
   const local = await parts.files.read(path);
   if (!local.ok) return failed(local.error);
   if (local.value === null) return failed("");
-  const { content, owner, group, mode, flaw } = local.value;
+  const { content, owner, group, mode, flaw, reliesOnDirectory } = local.value;
   const tooLarge = contentRefusal({ content, owner: "root", group: "root", mode: 0 });
   if (tooLarge !== null) return failed(tooLarge);
   const bytes = Buffer.from(content, "base64");
   const file = { path, content: bytes, owner, group, mode, makesDirectory: false };
-  return { file, failure: "", flaw, basedOn: state?.hasHadShared ? state.version : 0 };
+  const basedOn = state?.hasHadShared ? state.version : 0;
+  return { file, failure: "", flaw, basedOn, reliesOnDirectory };
 }
 
 /** Returns the shared paths among those asked for, or all if none is. */

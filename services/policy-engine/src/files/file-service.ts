@@ -72,7 +72,7 @@ async function push(
   requirePrivateBus(parts, "file");
   const node = request.node || parts.config.node;
   const present = (await latestFiles(parts)).get(path);
-  const { file, failure, flaw, basedOn } = await askForCopy(parts, node, path);
+  const { file, failure, flaw, basedOn, reliesOnDirectory } = await askForCopy(parts, node, path);
   if (failure || flaw) throw refusal(path, failure || flaw);
   if (!file) throw new QuorateError("QUORATE_NOT_FOUND", `${node} has no file ${path}`);
   if (present !== undefined && basedOn !== present.version && !force) {
@@ -82,6 +82,10 @@ async function push(
     throw new QuorateError("QUORATE_UNSAFE", message);
   }
   const makesDirectory = request.makesDirectory || present?.makesDirectory === true;
+  if (makesDirectory && reliesOnDirectory) {
+    const why = "only its directory protects it, and a node would create that with mode 0755";
+    throw refusal(path, `${why}. Run: chmod go= ${path}`);
+  }
   const expected = present?.version ?? 0;
   return { ...(await commit(parts, { ...file, makesDirectory }, expected, by)), node };
 }

@@ -167,6 +167,21 @@ test("on request, the last directory is created, and no other", async () => {
 });
 
 test.each([
+  { directory: 0o700, mode: 0o644, code: 107 },
+  { directory: 0o700, mode: 0o640, code: 107 },
+  { directory: 0o750, mode: 0o644, code: 107 },
+  { directory: 0o750, mode: 0o640, code: 0 },
+  { directory: 0o700, mode: 0o600, code: 0 },
+  { directory: 0o755, mode: 0o644, code: 0 },
+])("--mkdir opens no file that only its directory protects, case %#", async (one) => {
+  writeFileSync(path, FIRST);
+  chmodSync(path, one.mode);
+  chmodSync(folder, one.directory);
+  expect(await push(path, "--mkdir")).toMatchObject({ code: one.code });
+  expect(await push(path)).toMatchObject({ code: 0 });
+});
+
+test.each([
   { why: "symbolic link", make: () => symlinkSync(join(cluster.nodeFolder, "key"), path) },
   { why: "not a regular file", make: () => mkdirSync(path) },
   { why: "not a regular file", make: () => execFileSync("mkfifo", [path]) },
@@ -239,6 +254,15 @@ test.each(["observer", "operator", "db-team", "almost-admin"] as const)(
       expect(result.text).toMatch(/administrator/);
       expect(result.text).not.toContain(PLANTED);
     }
+    const client = cluster.client(user);
+    const { file: copy, version: expected } = await root().readFile({ path });
+    const document = { name: `file:${path}`, expected, text: "", by: "test" };
+    for (const call of [
+      () => client.shareFile({ file: copy!, expected, by: "test" }),
+      () => client.readFile({ path }),
+      () => client.putDocument(document),
+    ])
+      await expect(call()).rejects.toThrow("only administrators");
     await expect(cluster.client(user).getDocument(`file:${path}`)).rejects.toThrow(/file/);
     expect([text(), (await state()).state]).toEqual([EDITED, "differs"]);
   },
