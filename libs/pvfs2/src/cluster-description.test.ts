@@ -172,6 +172,11 @@ test.each([
     value: withDevice({ agent: "ipmi" }),
     want: /^fenceDevices\.1\.agent: expected an agent listed in docs\/fencing\.md/,
   },
+  ...["/var", "/etc/pvfs2", "/var/./lib", "/usr"].map((mount) => ({
+    name: `the mount point ${mount}`,
+    value: withServer({ mount }),
+    want: /^servers\.1\.mount: .* expected a dedicated directory/,
+  })),
   {
     name: "a generated parameter",
     value: withDevice({ parameters: { pcmk_host_map: "n1:1" } }),

@@ -6,6 +6,7 @@
 import { BUILT_IN_DEVICES, pauseToleranceProblem } from "@quorate/cib";
 import { NODE_NAME, type Result, err, isSameNode, ok } from "@quorate/core";
 import { type FieldPath, type FieldProblem, FieldReader } from "./field-reader.ts";
+import { plainPath } from "./storage-paths.ts";
 
 export interface DiskDescription {
   readonly device: string;
@@ -74,6 +75,9 @@ const MORE = "moreFileSystems";
 const HOST =
   /^(?=.{1,253}$)[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*$/i;
 const PATH = /^(?:\/[\w.:@%+=-]+)+$/;
+/** An empty disk on one of these would break each node to which the server fails over. */
+const SYSTEM_DIRECTORY =
+  /^\/(?:s?bin|boot|dev|etc(?:\/pvfs2)?|lib(?:64)?|proc|run|sys|usr|var(?:\/lib|\/log)?)$/;
 const DEVICE = /^(?:\/\S+|(?:LABEL|UUID|PARTUUID|PARTLABEL)=\S+|-[LU] ?\S+)$/;
 const AGENT = new RegExp(
   String.raw`^(?:${[...BUILT_IN_DEVICES].join("|")}|fence_[\w-]+|external/[\w.-]+)$`,
@@ -205,10 +209,12 @@ function readDisk(
 ): DiskDescription {
   const text = (key: string, pattern: RegExp, expected: string): string =>
     reader.text(fields[key], [...path, key], { pattern, expected });
-  return {
-    device: text("device", DEVICE, "a block device, such as /dev/disk/by-label/pvfs2-1"),
-    mount: text("mount", PATH, "a dedicated directory, such as /san/pvfs2-1"),
-  };
+  const device = text("device", DEVICE, "a block device, such as /dev/disk/by-label/pvfs2-1");
+  const expected = "a dedicated directory, such as /san/pvfs2-1";
+  const mount = text("mount", PATH, expected);
+  if (SYSTEM_DIRECTORY.test(plainPath(mount)))
+    reader.report([...path, "mount"], `"${mount}" belongs to the system: expected ${expected}`);
+  return { device, mount };
 }
 
 const ADDRESS_EXPECTED = "a virtual IPv4 address with its prefix length, such as 192.168.0.1/24";
