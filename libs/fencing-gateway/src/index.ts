@@ -72,6 +72,7 @@ export {
   withOfferedKey,
 } from "./devices/host-keys.ts";
 export type { HostKey, HostKeys } from "./devices/host-keys.ts";
+export { parseHostMap } from "./devices/host-map.ts";
 export type { Plug } from "./devices/host-map.ts";
 export { isPdu, isPoweredByTarget, statedPoweredByTarget } from "./devices/power-source.ts";
 export { parsePowerFile, withPlug } from "./devices/power-switch-config.ts";

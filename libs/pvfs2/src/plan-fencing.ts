@@ -9,8 +9,14 @@ import {
   ownMeta,
   resourcesOf,
 } from "@quorate/cib";
+import { configuredLevels, isFencingEnabled, parseHostMap } from "@quorate/fencing-gateway";
 import { metaIntent } from "@quorate/operations";
-import { type ClusterDescription, type DeviceDescription, nodesOf } from "./cluster-description.ts";
+import {
+  type ClusterDescription,
+  type DeviceDescription,
+  canFence,
+  nodesOf,
+} from "./cluster-description.ts";
 import { bmcConstraint, fenceDevice, fencingLevels, isBmc } from "./generate-cib.ts";
 import { type Difference, type SiteDraft, idOf } from "./site-draft.ts";
 
@@ -29,6 +35,11 @@ export function planFencing(site: SiteDraft, description: ClusterDescription): v
     if (attribute(one, "class") === "stonith" && !devices.some(({ name }) => name === idOf(one)))
       site.kept.push(`the fence device ${idOf(one)}, which is not in the description`);
   }
+  if (isFencingEnabled(site.root)) return;
+  site.kept.push(
+    "stonith-enabled=false, with which two nodes can mount one disk. To change it: " +
+      "quorate property set stonith-enabled=true",
+  );
 }
 
 function updateDevice(
@@ -48,21 +59,23 @@ function updateDevice(
   const primitive = child(generated, "primitive") ?? generated;
   const differing = site.differences(primitive);
   site.setParameters(name, differing);
-  // Values are not shown, because they may be passwords
-  for (const one of differing.filter(replacesValue))
-    site.risks.push(`${one.name} of the fence device ${name} gets another value`);
+  site.risks.push(...differing.flatMap((one) => risksOf(name, one)));
   const clone = generated === primitive ? null : findResource(site.root, idOf(generated));
   const copies = clone === null ? null : ownMeta(clone, "clone-max");
   if (copies !== null && Number(copies) < nodes.length)
     site.intents.push(metaIntent([idOf(generated)], ["clone-max", String(nodes.length)]));
 }
 
-/** False for a new parameter, and for a map of outlets that only grows. */
-function replacesValue({ name, live, wanted }: Difference): boolean {
-  if (live === null) return false;
-  return (
-    name !== "pcmk_host_map" || live.split(";").some((one) => !wanted.split(";").includes(one))
-  );
+/** Shows no value but outlets, because the others may be passwords. A new outlet is no risk. */
+function risksOf(device: string, { name, live, wanted }: Difference): readonly string[] {
+  if (name !== "pcmk_host_map" || live === null)
+    return [`${name} of the fence device ${device} gets another value`];
+  const outlets = parseHostMap(wanted);
+  return [...parseHostMap(live)].flatMap(([node, old]) => {
+    const outlet = outlets.get(node);
+    if (outlet === undefined) return `${node} loses outlet ${old} of ${device}`;
+    return outlet === old ? [] : `${node} gets outlet ${outlet} of ${device} instead of ${old}`;
+  });
 }
 
 /** Returns a node's new levels. Those that an administrator has arranged stay. */
@@ -71,17 +84,31 @@ function changedLevels(
   node: string,
   devices: readonly DeviceDescription[],
 ): readonly XmlElement[] {
-  const all = child(configurationOf(site.root), "fencing-topology")?.children ?? [];
-  const live = all.filter((level) => attribute(level, "target") === node);
+  const live = configuredLevels(site.root, node) ?? [];
+  const isUsed = ({ name }: DeviceDescription): boolean => live.flat().includes(name);
   const wanted = fencingLevels(node, devices);
-  const namesIn = (levels: readonly XmlElement[]): ReadonlySet<string> =>
-    new Set(levels.flatMap((level) => attribute(level, "devices")?.split(",") ?? []));
-  const [used, needed] = [namesIn(live), namesIn(wanted)];
-  const unused = [...needed].filter((name) => !used.has(name));
-  if (unused.length === 0) return [];
+  const unused = devices.filter((one) => canFence(one, node) && !isUsed(one));
+  if (wanted.length === 0 || unused.length === 0) return [];
+  const generated = fencingLevels(node, devices.filter(isUsed)).map((level) =>
+    attribute(level, "devices"),
+  );
   // A level for this node would override one that selects nodes by a pattern or an attribute
-  const hasGeneral = all.some((level) => attribute(level, "target") === null);
-  if (!hasGeneral && [...used].every((name) => needed.has(name))) return wanted;
-  site.kept.push(`the fencing levels of ${node}, which may lack ${unused.join(", ")}`);
+  const all = child(configurationOf(site.root), "fencing-topology")?.children ?? [];
+  const isOwn = all.some((level) => attribute(level, "target") === node);
+  if (live.length === 0 || (isOwn && live.join(" ") === generated.join(" "))) return wanted;
+  const namesOf = (some: readonly DeviceDescription[]): string =>
+    some.map(({ name }) => name).join(", ");
+  site.kept.push(`the fencing levels of ${node}, which lack ${namesOf(unused)}`);
+  const supplies = unused.filter(isPdu);
+  if (supplies.length > 0 && devices.filter(isPdu).some(isUsed)) {
+    site.risks.push(
+      `${node} can count as fenced while ${namesOf(supplies)} powers it. ` +
+        "Put all its PDUs in one fencing level",
+    );
+  }
   return [];
+}
+
+function isPdu({ outlets }: DeviceDescription): boolean {
+  return outlets !== null;
 }

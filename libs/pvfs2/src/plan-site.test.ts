@@ -10,9 +10,11 @@ import {
   serializeXml,
   withSection,
 } from "@quorate/cib";
+import { configuredLevels } from "@quorate/fencing-gateway";
 import { type Intent, changesBetween, edit, metaIntent, updateIntents } from "@quorate/operations";
 import { describe, expect, test } from "vitest";
 import { checkPvfs2 } from "./check-pvfs2.ts";
+import { clusterParts } from "./cib-resources.ts";
 import { type ClusterDescription, readDescription } from "./cluster-description.ts";
 import { keptLayout, newLayout } from "./file-system-layout.ts";
 import { generateCib, pairs } from "./generate-cib.ts";
@@ -170,7 +172,60 @@ describe("the cluster's resources", () => {
 
   test("swapped outlets need a confirmation", () => {
     const { risks } = apply({ fenceDevices: [pdu({ ...OUTLETS, n1: "2", n2: "1" })] });
-    expect(risks).toEqual(["pcmk_host_map of the fence device pdu gets another value"]);
+    expect(risks).toEqual([
+      "n1 gets outlet 2 of pdu instead of 1",
+      "n2 gets outlet 1 of pdu instead of 2",
+    ]);
+  });
+
+  test("an old description says which outlet it removes, and asks for a deleted parameter", () => {
+    const root = changed(APPLIED, update("pdu", { pcmk_host_map: "n1:1;n2:2;n3:3;n4:4" }));
+    const fenceDevices = [{ ...pdu(OUTLETS), parameters: { port: "1161" } }];
+    expect(apply({ fenceDevices }, { root }).risks).toEqual([
+      "port of the fence device pdu gets another value",
+      "n4 loses outlet 4 of pdu",
+    ]);
+  });
+
+  test("a cluster without fencing is told so", () => {
+    const settings = new Map([["stonith-enabled", "false"]]);
+    const root = changed(APPLIED, [{ kind: "property", settings }]);
+    expect(apply({}, { root }).kept).toEqual([expect.stringContaining("stonith-enabled=true")]);
+  });
+
+  describe("levels that an administrator has arranged", () => {
+    const second = { ...pdu(OUTLETS), name: "pdu2" };
+    const withLevels = (root: XmlElement, target: object, ...levels: string[]) => {
+      const elements = levels.map((devices, at) =>
+        makeElement("fencing-level", { id: `own${at}`, ...target, index: `${at + 1}`, devices }),
+      );
+      const topology = makeElement("fencing-topology", {}, elements);
+      return withSection(root, withSection(configurationOf(root), topology));
+    };
+    const withBmc = generated(described({ fenceDevices: [pdu(OUTLETS), BMC] }));
+    const reversed = withLevels(withBmc, { target: "n1" }, "pdu", "bmc1");
+
+    test("keep their order when a device is added", () => {
+      const fenceDevices = [pdu(OUTLETS), BMC, { name: "sbd", agent: "fence_sbd" }];
+      const { root, kept, risks } = apply({ fenceDevices }, { root: reversed });
+      expect([configuredLevels(root, "n1"), risks]).toEqual([[["pdu"], ["bmc1"]], []]);
+      expect(kept).toEqual(["the fencing levels of n1, which lack sbd"]);
+    });
+
+    test("need a confirmation if they switch only one of two power supplies", () => {
+      const { risks } = apply({ fenceDevices: [pdu(OUTLETS), second, BMC] }, { root: reversed });
+      expect(risks).toEqual([expect.stringMatching(/^n1 can count as fenced while pdu2 powers/)]);
+    });
+
+    test("for other nodes do not leave a spare with two supplies without a level", () => {
+      const both = generated(described({ fenceDevices: [pdu(OUTLETS), second] }));
+      const root = withLevels(both, { "target-pattern": "^n[123]$" }, "pdu,pdu2");
+      const outlets = { ...OUTLETS, n4: "4" };
+      const fenceDevices = [pdu(outlets), { ...second, outlets }];
+      const after = apply({ spares: ["n3", "n4"], fenceDevices }, { root });
+      expect(configuredLevels(after.root, "n4")).toEqual([["pdu", "pdu2"]]);
+      expect([after.kept, after.risks]).toEqual([[], []]);
+    });
   });
 
   test("a BMC comes before the PDU, and SBD after it", () => {
@@ -189,7 +244,7 @@ describe("the cluster's resources", () => {
     ]);
     const other = { ...BMC, name: "other" };
     const { kept, changes } = apply({ fenceDevices: [pdu(OUTLETS), other] }, { root });
-    expect(kept).toContain("the fencing levels of n1, which may lack other");
+    expect(kept).toContain("the fencing levels of n1, which lack other");
     expect(changes.join()).not.toContain("fencing-level");
   });
 
@@ -273,6 +328,14 @@ describe("a new server", () => {
       "server2_daemon",
     ]);
     expect(apply({}, { root: defined }).refused).toContain("quorate resource delete server2");
+  });
+
+  test("runs the same programs as the others", () => {
+    const installation = { daemon: "/opt/server", checkutil: "/opt/check", accept_lmdb: "true" };
+    const root = changed(APPLIED, update("server0_daemon", { ...installation, pidfile: "/run/0" }));
+    const { parameters } = clusterParts(apply(THREE, { root })).daemons.at(-1)!;
+    expect(Object.fromEntries(parameters)).toMatchObject(installation);
+    expect(parameters.has("pidfile")).toBe(false);
   });
 
   test("a release restores each role, also after a repeated hold", () => {

@@ -35,6 +35,8 @@ import { type SitePlan, SiteDraft, idOf } from "./site-draft.ts";
 
 /** The parameters that follow from the description. The others are only defaults. */
 const DESCRIBED = /^(?:ip|cidr_netmask|device|directory|fsconfig|alias|port|fsname)$/;
+/** The daemon's parameters that depend on how PVFS2 is installed, and so hold for all servers. */
+const INSTALLATION = /^(?:daemon|checkutil|accept_lmdb)$/;
 const STICKY = "resource-stickiness";
 
 export function planSite(
@@ -50,7 +52,8 @@ export function planSite(
     for (const at of plan.fileSystem.servers.keys()) {
       const group = serverGroup(plan.fileSystem, at, description.notify);
       const daemon = daemonsOf(plan.fileSystem)[at]!;
-      if (findResource(cib.root, daemon) === null) addServer(site, group, isEmpty);
+      if (findResource(cib.root, daemon) === null)
+        addServer(site, group, { ...plan, daemon, isEmpty });
       else updateServer(site, group, { ...plan, daemon });
       site.placeOnNode(homeConstraint(plan.fileSystem, at));
     }
@@ -93,8 +96,19 @@ function keepTolerance(site: SiteDraft, wanted: string | null): void {
   );
 }
 
-function addServer(site: SiteDraft, group: XmlElement, isEmpty: boolean): void {
+function addServer(
+  site: SiteDraft,
+  group: XmlElement,
+  { fileSystem, daemon, isEmpty }: FileSystemPlan & { daemon: string; isEmpty: boolean },
+): void {
   site.define(group);
+  // Otherwise the server would fail only when the outage has made it part of the file system
+  const model = clusterParts(site).daemons.find(({ id }) => daemonsOf(fileSystem).includes(id));
+  const inherited = [...(model?.parameters ?? [])].filter(([name]) => INSTALLATION.test(name));
+  site.setParameters(
+    daemon,
+    inherited.map(([name, wanted]) => ({ name, live: null, wanted })),
+  );
   if (!isEmpty && wouldFailBack(site))
     site.intents.push(metaIntent([idOf(group)], [STICKY, STICKINESS]));
 }
