@@ -19,7 +19,7 @@ type Root = Pick<Cib, "root">;
 
 /**
  * The agent starts no server with a configuration that has fewer servers than this parameter. A
- * change would restart the server, so it is set only for one that is new or held.
+ * change would restart the server, so it is set only for one that is new, held or behind.
  */
 const SERVER_COUNT = "min_servers";
 /** The meta attribute of a held server: `Started` if that was its own `target-role`, or `true`. */
@@ -66,14 +66,16 @@ export function holdIntents(
 
 /**
  * Ends the holds of the first `count` servers, which the shared configuration has. A server that was
- * disabled before or during its hold stays disabled.
+ * disabled before or during its hold stays disabled. One that another run has released with fewer
+ * servers restarts, because it may have read the old configuration.
  */
 export function releaseIntents(
   cib: Root,
   fileSystem: FileSystemDescription,
   count: number,
 ): readonly Intent[] {
-  const held = heldServers(cib, daemonsOf(fileSystem).slice(0, count));
+  const daemons = daemonsOf(fileSystem).slice(0, count);
+  const held = heldServers(cib, daemons);
   if (held.length === 0) return [];
   const stops = held.map((resource) => ({
     resource,
@@ -85,7 +87,10 @@ export function releaseIntents(
     previous: metaOf(cib, resource, HELD) === "Started" ? "Started" : null,
   }));
   const unmark = metaIntent(held, [HELD, null], "private");
-  return [...undoIntents(stops), unmark, serverCountIntent(held, count)];
+  const counted = daemons.filter(
+    (id) => held.includes(id) || (serverCountOf(cib, id) ?? count) < count,
+  );
+  return [...undoIntents(stops), unmark, serverCountIntent(counted, count)];
 }
 
 function metaOf({ root }: Root, id: string, name: string): string | null {

@@ -21,7 +21,8 @@ import { performRoutine } from "../../targets/perform-intents.ts";
 import { performOrExplain } from "../configuration/change-cib.ts";
 import { twoNodeWarnings } from "../configuration/two-node-warnings.ts";
 import { type Wait, awaitStarts, awaitStops } from "./await-servers.ts";
-import type { PrepareOptions, PreparedFileSystem, PreparedSite } from "./prepare-apply.ts";
+import type { PreparedFileSystem } from "./check-apply.ts";
+import type { PrepareOptions, PreparedSite } from "./prepare-apply.ts";
 import { type SharedConf, readSharedConf, shareConf, shareLocalConf } from "./shared-conf.ts";
 
 export async function performApply(

@@ -10,38 +10,29 @@ import {
   withSection,
 } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, activityOf, fetchCib } from "@quorate/cli";
-import { fenceableNodes } from "@quorate/fencing-gateway";
-import { isLayoutWarning } from "@quorate/health";
 import { type Intent, someOf } from "@quorate/operations";
 import {
   type ClusterDescription,
   type FileSystemPlan,
   STORAGE_DOCUMENT,
   type SitePlan,
-  checkPvfs2,
   daemonsOf,
-  disksOf,
-  extendedConf,
-  findingLine,
   generateCib,
-  generateConf,
   heldServers,
   isUnknownServerFault,
   nodesOf,
   planFileSystem,
   planSite,
-  readPvfs2Config,
   storageRecords,
   withLastingRetries,
 } from "@quorate/pvfs2";
 import { effectLines } from "../../output/render-effect.ts";
-import { factsOf, planIntents } from "../../targets/local-host.ts";
+import { planIntents } from "../../targets/local-host.ts";
 import { performOrExplain } from "../configuration/change-cib.ts";
 import { longestFailover } from "../failover-time/longest-failover.ts";
+import { type PreparedFileSystem, checkApply } from "./check-apply.ts";
 import { readExisting } from "./existing-file-system.ts";
-import { resolveServerNames } from "./server-names.ts";
-import { readServerPrograms } from "./server-programs.ts";
-import { type SharedConf, copyFaults, readSharedConf } from "./shared-conf.ts";
+import { readSharedConf } from "./shared-conf.ts";
 
 export interface PrepareOptions {
   /** The name of the description, for messages. */
@@ -50,16 +41,7 @@ export interface PrepareOptions {
   readonly isNew: boolean;
 }
 
-interface FoundFileSystem extends FileSystemPlan {
-  readonly shared: SharedConf | null;
-  /** The shared configuration, or else this node's. Null for a new file system. */
-  readonly existing: string | null;
-}
-
-export interface PreparedFileSystem extends FoundFileSystem {
-  /** The time that the clients' retries must outlast. */
-  readonly failoverMs: number;
-}
+type FoundFileSystem = Omit<PreparedFileSystem, "failoverMs">;
 
 /** The lists that the user sees. Any obstacle refuses the change. */
 export interface Preview extends Omit<SitePlan, "intents"> {
@@ -91,39 +73,31 @@ export async function prepareApply(
   const change = { name: options.name, intents, dryRun: true, typed: { force: options.force } };
   const { summary, issues, effect } = await performOrExplain(cli, { client, file: null }, change);
   const after = makeCib(planIntents(cli, cib, intents).root);
+  const fileSystems: PreparedFileSystem[] = [];
+  for (const one of found)
+    fileSystems.push({ ...one, failoverMs: await failoverMsOf(cli, description, one, after) });
+  const { force } = options;
+  const checked = await checkApply(cli, fileSystems, { before: cib, after, isNode, force });
 
-  const fenceable = fenceableNodes(after.root);
-  const lost = fenceableNodes(cib.root).filter((node) => !fenceable.includes(node));
   const interrupted = (effect?.actions ?? []).filter(
     ({ task, resource }) => task !== "Start" && !isOfDevice(description, resource),
   );
   const preview = {
-    differences: [...summary],
+    differences: [...summary, ...fileSystems.flatMap((one) => fileDifferences(one, cib))],
     actions: effect === null ? [] : [...effectLines(effect, cli.environment.wallMs())],
     kept,
     warnings: [
       ...issues.map(({ message }) => message).filter((text) => !isUnknownServerFault(text)),
       ...(effect?.warnings ?? []),
+      ...checked.warnings,
     ],
-    risks: [...risks, ...interrupted.map(({ resource }) => `${resource} is interrupted`)],
-    obstacles: lost.map((node) => `${node} could no longer be fenced. Add it to the description`),
+    risks: [
+      ...risks,
+      ...interrupted.map(({ resource }) => `${resource} is interrupted`),
+      ...fileSystems.flatMap((one) => outageRisks(cli, one, cib)),
+    ],
+    obstacles: checked.obstacles,
   };
-  preview.obstacles.push(...(await sharingObstacles(cli, found)));
-  const fileSystems: PreparedFileSystem[] = [];
-  for (const one of found) {
-    const fileSystem = { ...one, failoverMs: await failoverMsOf(cli, description, one, after) };
-    fileSystems.push(fileSystem);
-    preview.differences.push(...fileDifferences(fileSystem, cib));
-    preview.risks.push(...outageRisks(cli, fileSystem, cib));
-    const { errors, warnings } = joined([
-      await checkConf(cli, fileSystem, { after, isNode }),
-      await checkCopies(cli, fileSystem),
-      await checkDisks(cli, fileSystem),
-    ]);
-    preview.warnings.push(...warnings, ...(options.force ? errors : []));
-    if (!options.force) preview.obstacles.push(...errors);
-    preview.obstacles.push(...stopObstacles(cli, fileSystem, cib));
-  }
   return { fileSystems, intents: summary.length === 0 ? [] : intents, preview };
 }
 
@@ -206,103 +180,4 @@ function outageRisks(cli: Cli, { fileSystem, joining }: FileSystemPlan, cib: Cib
   if (joining.length === 0) return [];
   if (activityOf(cli, cib, daemonsOf(fileSystem)).active.length === 0) return [];
   return [`all servers of ${fileSystem.name} stop and start again. UNMOUNT ALL ITS CLIENTS FIRST`];
-}
-
-/** The cluster would refuse a new layout only when all servers have stopped. */
-async function sharingObstacles(cli: Cli, found: readonly FoundFileSystem[]): Promise<string[]> {
-  if (found.every(({ shared, layout }) => shared !== null && layout.added.length === 0)) return [];
-  const { conditions } = await (await cli.client()).status();
-  const weakKey = conditions.find(({ kind }) => kind === "weak-key");
-  return weakKey === undefined ? [] : [`the configuration cannot be shared. ${weakKey.text}`];
-}
-
-/** Somebody may run such a server by hand, which the cluster would not even see. */
-function stopObstacles(cli: Cli, { fileSystem, joining }: FileSystemPlan, cib: Cib): string[] {
-  if (joining.length === 0) return [];
-  const daemons = daemonsOf(fileSystem);
-  return factsOf(cli, cib)
-    .state()
-    .resources.filter(({ configId, managed }) => !managed && daemons.includes(configId))
-    .map(({ configId }) => `${configId} must stop, but is unmanaged or in maintenance`);
-}
-
-/** `--force` turns the errors into warnings. */
-interface Findings {
-  readonly errors: readonly string[];
-  readonly warnings: readonly string[];
-}
-
-function joined(all: readonly Findings[]): Findings {
-  return {
-    errors: all.flatMap(({ errors }) => errors),
-    warnings: all.flatMap(({ warnings }) => warnings),
-  };
-}
-
-/** Runs the checks of `quorate pvfs2 check` on the result. */
-async function checkConf(
-  cli: Cli,
-  { fileSystem, layout, existing, failoverMs }: PreparedFileSystem,
-  { after, isNode }: { readonly after: Cib; readonly isNode: boolean },
-): Promise<Findings> {
-  const text =
-    existing === null
-      ? generateConf(fileSystem, layout, failoverMs)
-      : extendedConf(existing, { fileSystem, layout, failoverMs });
-  const config = readPvfs2Config([{ name: fileSystem.confPath, text }]);
-  const { findings } = checkPvfs2(config, {
-    cib: after,
-    users: daemonsOf(fileSystem),
-    budget: { resource: fileSystem.name, maxMs: failoverMs },
-    ...(isNode && {
-      addressesOf: await resolveServerNames(cli.environment, config),
-      programs: await readServerPrograms(after, cli.environment),
-    }),
-  });
-  const linesOf = (wanted: string): readonly string[] =>
-    findings.filter(({ severity }) => severity === wanted).map(findingLine);
-  return { errors: linesOf("error"), warnings: linesOf("warning") };
-}
-
-/** A node that does not get the new layout can run no server. */
-async function checkCopies(cli: Cli, one: PreparedFileSystem): Promise<Findings> {
-  const { confPath } = one.fileSystem;
-  if (one.shared === null)
-    return { errors: one.existing === null ? [] : await layoutFaults(cli, confPath), warnings: [] };
-  const faults = await copyFaults(cli, confPath);
-  return one.joining.length > 0
-    ? { errors: faults, warnings: [] }
-    : { errors: [], warnings: faults };
-}
-
-/** This node's file is about to replace the others, and may be the wrong one. */
-async function layoutFaults(cli: Cli, path: string): Promise<readonly string[]> {
-  const { warnings } = await (await cli.client()).readiness();
-  return warnings.filter((warning) => isLayoutWarning(warning, path));
-}
-
-/** Finds mistyped devices, and the label of a disk that is not formatted yet. */
-async function checkDisks(
-  cli: Cli,
-  { fileSystem, established }: FileSystemPlan,
-): Promise<Findings> {
-  const daemons = daemonsOf(fileSystem);
-  const devices = fileSystem.servers
-    .flatMap((server, at) => (established.includes(daemons[at]!) ? [] : disksOf(server)))
-    .map(({ device }) => device)
-    .filter((device) => /^(?:\/dev\/|\w+=)/.test(device));
-  const reports = devices.length === 0 ? [] : await (await cli.client()).findDevices(devices);
-  const answers = reports.filter(({ missing }) => missing !== null);
-  return joined(
-    devices.map((device) => {
-      const lacking = answers.flatMap(({ node, missing }) =>
-        missing!.includes(device) ? node : [],
-      );
-      if (lacking.length === 0) return joined([]);
-      if (lacking.length < answers.length)
-        return { errors: [], warnings: [`${device} does not exist on ${someOf(lacking)}`] };
-      const error = `no node has ${device}. Correct the name, or attach and format the disk`;
-      return { errors: [error], warnings: [] };
-    }),
-  );
 }

@@ -5,7 +5,7 @@ import { QuorateError } from "@quorate/core";
 import { type SimulatedCluster, startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
 import { weakKeyFinding } from "@quorate/health";
 import { CONF_PATH } from "@quorate/pvfs2";
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 
 const NODES = ["ash", "elm", "oak"];
 const DAEMONS = [0, 1, 2].map((at) => `server${at}_daemon`);
@@ -173,18 +173,91 @@ test("a computable cluster key, under which no file is shared, prevents the outa
   expect(await expectUnchanged(107, yaml(3), "--yes --force")).toContain("openssl rand");
 });
 
-test("Ctrl-C during the stop starts the servers again, and says what is left", async () => {
+function interruptedAtStop() {
   let interrupt = (): void => {};
-  const { code, said } = await apply(yaml(3), "--yes", {
+  return {
     onInterrupt: (handler: () => void) => ((interrupt = handler), () => {}),
     write(text: string) {
       if (text.startsWith("Stopping all")) interrupt();
     },
-  });
+  };
+}
+
+test("Ctrl-C during the stop starts the servers again, and says what is left", async () => {
+  const { code, said } = await apply(yaml(3), "--yes", interruptedAtStop());
   expect([code, running(), conf().includes("store2")]).toEqual([130, DAEMONS.slice(0, 2), false]);
   expect(said).toContain("still disabled: server2_daemon");
   expect((await apply(yaml(3), "--yes")).code).toBe(0);
   expect(running()).toEqual(DAEMONS);
+});
+
+test("--force does not give a new server the disk of one that is disabled for fsck", async () => {
+  await cluster.run("resource disable server1");
+  cluster.steps();
+  const text = yaml(3).replace("LABEL=store2", "/dev/disk/by-label/store1");
+  expect(await expectUnchanged(107, text, "--yes --force")).toContain("both mount LABEL=store1");
+});
+
+test("two BMCs with one address are refused", async () => {
+  await cluster.run("property set stonith-enabled=true");
+  const description = JSON.parse(yaml(2));
+  const parameters = { ip: "198.51.100.7", username: "admin", password: "secret" };
+  for (const node of ["ash", "elm"])
+    description.fenceDevices.push({ name: `bmc_${node}`, agent: "redfish", node, parameters });
+  const said = await expectUnchanged(107, JSON.stringify(description), "--yes");
+  expect(said).toMatch(/quorate: bmc_elm switches the same machine/);
+});
+
+describe("a second administrator", () => {
+  const pushEdit = (): void => {
+    const content = Buffer.from(`# mine\n${conf()}`);
+    shared = { file: { ...shared!.file, content }, version: shared!.version + 1 };
+  };
+  const afterQuestion = (change: () => unknown) =>
+    apply(yaml(3), "", { askLine: async () => (await change(), "y") });
+
+  test("pushes an edit while the question is open, and the edit is kept", async () => {
+    const { code, said } = await afterQuestion(pushEdit);
+    expect(code, said).toBe(0);
+    expect(conf()).toMatch(/^# mine\n[^]*Alias store2/);
+  });
+
+  test("begins maintenance while the question is open, and no server stops", async () => {
+    const { code, said } = await afterQuestion(() =>
+      cluster.run("resource set-meta server0 maintenance true"),
+    );
+    expect([code, cluster.steps()], said).toEqual([107, []]);
+  });
+
+  test("finishes the change while the question is open, and no second outage follows", async () => {
+    await apply(yaml(3), "--yes", interruptedAtStop());
+    const { code, said } = await afterQuestion(async () => {
+      await apply(yaml(3), "--yes");
+      cluster.steps();
+    });
+    expect([code, cluster.steps(), running()], said).toEqual([107, [], DAEMONS]);
+    expect(said).toContain("the cluster has changed");
+  });
+
+  test("pushes an edit during the stop, and the servers start again", async () => {
+    const write = (text: string): void => void (text.startsWith("Stopping all") && pushEdit());
+    const { code, said } = await apply(yaml(3), "--yes", { write });
+    expect([code, running()]).toEqual([1, DAEMONS.slice(0, 2)]);
+    expect(said).toContain(`somebody else has shared ${CONF_PATH}`);
+  });
+
+  test("interrupts the same change, and no server keeps running with the old file", async () => {
+    const { shareFile } = cluster.client;
+    vi.spyOn(cluster.client, "shareFile").mockImplementationOnce(async (request) => {
+      await apply(yaml(3), "--yes", interruptedAtStop());
+      cluster.steps();
+      return shareFile(request);
+    });
+    const { code, said } = await apply(yaml(3), "--yes");
+    expect([code, runningAtShare], said).toEqual([0, DAEMONS.slice(0, 2)]);
+    const steps = cluster.steps().join("\n");
+    for (const id of DAEMONS) expect(steps).toMatch(new RegExp(`start ${id}`, "i"));
+  });
 });
 
 const CALLS = [

@@ -1,4 +1,5 @@
 /** `quorate pvfs2 apply`: makes the cluster run the file systems of a description. */
+import { isDeepStrictEqual } from "node:util";
 import {
   type Cli,
   CommandFailure,
@@ -78,10 +79,25 @@ async function apply(cli: Cli, file: string, options: ApplyOptions): Promise<num
     if (differences.length > 0) cli.print("Dry run: nothing was changed");
     return EXIT.ok;
   }
-  if (risks.length > 0 && options.yes !== true) await confirm(cli, "Continue?");
-  await performUntilInterrupt(cli, site, { ...given, seconds: options.wait });
+  const mustAsk = risks.length > 0 && options.yes !== true;
+  const agreed = mustAsk ? await ask(cli, site, () => prepareApply(cli, description, given)) : site;
+  await performUntilInterrupt(cli, agreed, { ...given, seconds: options.wait });
   for (const one of description.fileSystems) cli.printLine(`Clients mount ${mountSourceOf(one)}`);
   return EXIT.ok;
+}
+
+/** The answer may come much later, so the change is prepared again, and must still be the same. */
+async function ask(
+  cli: Cli,
+  { preview: shown }: PreparedSite,
+  prepare: () => Promise<PreparedSite>,
+): Promise<PreparedSite> {
+  await confirm(cli, "Continue?");
+  const site = await prepare();
+  const { differences, risks, obstacles } = site.preview;
+  if (obstacles.length > 0) throw refusal(obstacles);
+  if (isDeepStrictEqual([differences, risks], [shown.differences, shown.risks])) return site;
+  throw refusal(["the cluster has changed since the preview. Run the command again"]);
 }
 
 /** An interrupt ends only the waits, so that the servers are enabled again. */

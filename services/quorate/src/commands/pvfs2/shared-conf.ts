@@ -1,5 +1,5 @@
 /** Reads and shares the configuration of a PVFS2 file system. */
-import { type Cli, writeWarnings } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, writeWarnings } from "@quorate/cli";
 import type { FileCopy, ListedFile } from "@quorate/client";
 import { isQuorateError } from "@quorate/core";
 import { printSpread, problemLines } from "../files/file-results.ts";
@@ -45,7 +45,11 @@ export async function shareConf(
   if (text === previous?.text) return previous;
   const file = { ...(previous?.file ?? NEW_FILE), path, content: Buffer.from(text, ENCODING) };
   const request = { file, expected: previous?.version ?? 0, by: cli.environment.user };
-  const { version } = await (await cli.client()).shareFile(request);
+  const { version } = await (await cli.client()).shareFile(request).catch((error: unknown) => {
+    if (!isQuorateError(error) || error.code !== "QUORATE_CIB_STALE") throw error;
+    const message = `somebody else has shared ${path} meanwhile. Run the command again`;
+    throw new CommandFailure(EXIT.error, message);
+  });
   await reportCopies(cli, path);
   return { file, version, text };
 }
