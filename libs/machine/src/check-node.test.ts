@@ -313,3 +313,16 @@ test.runIf(HAS_SANDBOX)("a guest under Debian's agent needs its disk too", async
   });
   expect(await checked({ config, backingfile: "/base" })).toMatchObject({ outcome: "passed" });
 });
+
+test.runIf(HAS_SANDBOX)("a validation gets a secret's value, and its result hides it", async () => {
+  const need = { parameters: { url: "secret:shop" } };
+  const lines = `[ "$OCF_RESKEY_url" = value-4711 ] || exit 0\n${fails("bad $OCF_RESKEY_url")}`;
+  expect(await validate(lines, [], need)).toMatchObject({
+    detail: "url needs the secret shop, which is missing",
+    remedy: "quorate secret set shop",
+  });
+  mkdirSync(join(dir, "secrets"), { recursive: true });
+  writeFileSync(join(dir, "secrets", "shop"), "value-4711\n", { mode: 0o600 });
+  expect((await validate(lines, [], need)).detail).toMatch(/^bad \*+$/);
+  expect((await validate(lines, [], need, { resolvesSecrets: false })).outcome).toBe("passed");
+});

@@ -110,6 +110,7 @@ test.each<[Parts, RegExp]>([
   [{ resources: primitive("ocf:pacemaker:controld") }, /lock manager/],
   [{ resources: primitive("ocf:heartbeat:Filesystem", "fstype=gfs2") }, /lock manager/],
   [{ resources: primitive("ocf:heartbeat:mysql", "passwd=lrm://") }, /CIB secret/],
+  [{ resources: primitive("ocf:heartbeat:mysql", "passwd=secret:db") }, /passwd of .* reference/],
   [{ options: "enable-startup-probes=false" }, /would not be found/],
   [{ options: "maintenance-mode=true", sets: SECOND_SET }, /several times/],
 ])("a takeover of %j is refused", (parts, want) => {
