@@ -118,12 +118,11 @@ export type ExecutorEffect =
       readonly watch?: readonly WatchTarget[];
       readonly secrets?: Readonly<Record<string, string>>;
     }
-  /** Reads secrets, and waits up to `waitMs` for those that are missing. */
+  /** A `secretsRead` input follows. */
   | {
       readonly kind: "readSecrets";
       readonly callId: number;
       readonly names: readonly string[];
-      readonly waitMs: number;
     }
   | { readonly kind: "unwatch"; readonly resource: ResourceId }
   /** Kills the process group of a run. An `ended` input follows as usual. */

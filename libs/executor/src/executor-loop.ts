@@ -110,9 +110,6 @@ const TICK_MS = 100;
 /** In idle mode, ticks only signal liveness, and monitors have a timer of their own. */
 const IDLE_TICK_MS = 500;
 
-/** The pause between two readings of a secret that is missing. */
-const REREAD_MS = 100;
-
 const NOT_STARTED: RunOutcome = { status: "error", rc: 1, exitReason: "" };
 
 type From = "bus" | "local";
@@ -280,21 +277,16 @@ export class ExecutorLoop {
     }
   }
 
-  #readSecrets({ callId, names, waitMs }: Extract<ExecutorEffect, { kind: "readSecrets" }>): void {
-    const { secrets, timers } = this.#ports;
-    const untilMs = timers.nowMs() + waitMs;
+  #readSecrets({ callId, names }: Extract<ExecutorEffect, { kind: "readSecrets" }>): void {
     const readings = new Map<string, SecretReading>();
-    const read = (name: string): void =>
-      secrets.read(name, (reading) => {
-        if (!reading.ok && timers.nowMs() < untilMs && !this.#isStopped)
-          return void timers.after(REREAD_MS, () => read(name));
+    this.#readers += 1;
+    for (const name of names)
+      this.#ports.secrets.read(name, (reading) => {
         readings.set(name, reading);
         if (readings.size < names.length) return;
         this.#readers -= 1;
         this.#post({ kind: "secretsRead", callId, readings });
       });
-    this.#readers += 1;
-    for (const name of names) read(name);
   }
 
   #watchAndSpawn(request: SpawnRequest): void {

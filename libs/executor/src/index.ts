@@ -80,3 +80,4 @@ export { LOOK_META, LOOK_REPLY_MS, isLook } from "./looks.ts";
 export { isSameDefinition } from "./held-definitions.ts";
 export { type ResultIdentity, historyDigest } from "./history-digest.ts";
 export { type StartFailure, startFailureOf } from "./start-failures.ts";
+export { hasProbedWithoutSecret, isLaunch } from "./missing-secrets.ts";

@@ -2,16 +2,17 @@ import { expect, test } from "vitest";
 import { HOLDER_META } from "./marks.ts";
 import { outcomeWithoutAgent, outcomeWithoutSecret } from "./missing-secrets.ts";
 
-/** `what` is a task, "probe" or "recurring", and then "holder" if the ledger has one. */
+/** `what` is a task, "probe", "recurring" or "promoted", and then "holder" if there is one. */
 function call(what: string, states: readonly string[] = []) {
   const [name, holder] = what.split(" ");
+  const recurs = name === "recurring" || name === "promoted";
   const operation = {
-    task: name === "probe" || name === "recurring" ? "monitor" : name,
-    intervalMs: name === "recurring" ? 10_000 : 0,
-    targetRc: name === "probe" ? 7 : 0,
+    task: name === "probe" || recurs ? "monitor" : name,
+    intervalMs: recurs ? 10_000 : 0,
+    targetRc: { probe: 7, promoted: 8 }[name] ?? 0,
     meta: holder === undefined ? {} : { [HOLDER_META]: "true" },
   };
-  return { operation, held: states.map((state) => ({ state })), why: "no secret db" };
+  return { operation, held: states.map((state) => ({ state })), why: "password: no secret" };
 }
 
 test.each([
@@ -31,19 +32,24 @@ test.each([
 test.each([
   { what: "probe", rc: 7, want: 7 },
   { what: "probe", rc: 0, want: 0 },
-  { what: "probe", rc: 6, want: 5 },
+  { what: "probe", rc: 6, want: 7 },
   { what: "probe", rc: 1, want: 1 },
   { what: "probe holder", rc: 8, want: 8 },
   { what: "probe holder", rc: 7, want: 5 },
   { what: "probe holder", held: ["found"], rc: 7, want: 7 },
   { what: "probe holder", held: ["found"], rc: 1, want: 5 },
   { what: "recurring", rc: 7, want: 7 },
-  { what: "recurring", rc: 6, want: 5 },
+  { what: "recurring", rc: 6, want: 190 },
+  { what: "recurring", rc: 1, want: 190 },
+  { what: "promoted", rc: 1, want: 191 },
+  { what: "promoted", rc: 0, want: 0 },
+  { what: "promote", rc: 6, want: 5 },
   { what: "stop", rc: 0, want: 0 },
   { what: "stop", rc: 6, want: 201 },
   { what: "stop", status: "timeout", rc: 1, want: 201 },
 ])("$what with $held exits with $rc: $want", ({ what, held, status = "done", rc, want }) => {
   const outcome = outcomeWithoutSecret(call(what, held), { status, rc, exitReason: "denied" });
   expect(outcome).toMatchObject({ status: "done", rc: want });
-  if (rc !== want) expect(outcome.exitReason).toBe("no secret db; denied");
+  if (rc !== want)
+    expect(outcome.exitReason).toBe("called without its password: no secret; denied");
 });

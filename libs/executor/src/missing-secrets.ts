@@ -5,11 +5,21 @@
  */
 import { OCF_EXIT } from "@quorate/ocf";
 import type { RunOutcome } from "./effect.ts";
-import { isFailure, isRejection } from "./failure.ts";
+import { isDefinite, isFailure, isRejection } from "./failure.ts";
 import { hasSucceeded, isRunning, isStopped } from "./held-definitions.ts";
 import { isProbe, isReload } from "./history.ts";
 import { hasHolder } from "./marks.ts";
-import type { Held, Operation } from "./types.ts";
+import type { Held, Operation, OperationResult } from "./types.ts";
+
+/** Begins the exit reason of such a call. Histories store it, so it must not be reworded. */
+const WITHOUT_SECRET = "called without its ";
+
+/** The exit code that replaces a recurring monitor's error, by the expected one. */
+const HARMLESS_MONITORS: ReadonlyMap<number, number> = new Map([
+  [OCF_EXIT.ok, OCF_EXIT.degraded],
+  [OCF_EXIT.promoted, OCF_EXIT.promotedDegraded],
+  [OCF_EXIT.notRunning, OCF_EXIT.notRunning],
+]);
 
 export interface LackingCall {
   readonly operation: Operation;
@@ -19,7 +29,7 @@ export interface LackingCall {
 }
 
 /** True if the agent would configure a service with the values that it gets. */
-export function isLaunch({ task }: Operation): boolean {
+export function isLaunch({ task }: Pick<Operation, "task">): boolean {
   return task === "start" || task === "migrate_from" || isReload(task);
 }
 
@@ -37,17 +47,37 @@ export function outcomeWithoutAgent({ operation, held, why }: LackingCall): RunO
 
 /** Returns the outcome that counts for an agent that has run without its secret. */
 export function outcomeWithoutSecret(call: LackingCall, outcome: RunOutcome): RunOutcome {
-  const { operation, held, why } = call;
-  const exitReason = outcome.exitReason === "" ? why : `${why}; ${outcome.exitReason}`;
-  const recoded = (rc: number): RunOutcome => ({ status: "done", rc, exitReason });
-  if (operation.task === "stop")
-    return hasSucceeded(outcome) ? outcome : recoded(OCF_EXIT.stopBlocked);
-  if (outcome.status !== "done") return { ...outcome, exitReason };
-  if (isProbe(operation) && hasHolder(operation) && !isRunning(outcome)) {
+  const { operation, why } = call;
+  const rc = exitCodeFor(call, outcome);
+  const isHarmless = rc === null && !isFailure({ operation, ...outcome });
+  if (isHarmless) return outcome;
+  const reasons = [`${WITHOUT_SECRET}${why}`, outcome.exitReason].filter((one) => one !== "");
+  const exitReason = reasons.join("; ");
+  return rc === null ? { ...outcome, exitReason } : { status: "done", rc, exitReason };
+}
+
+/**
+ * True for a probe that may have failed only for want of a secret. A stop would prove nothing: many
+ * agents report success if they cannot see the copy. So the DC repeats the probe instead.
+ */
+export function hasProbedWithoutSecret(result: OperationResult): boolean {
+  const { operation, rc, exitReason } = result;
+  return isProbe(operation) && !isDefinite(rc) && exitReason.startsWith(WITHOUT_SECRET);
+}
+
+/** Returns null if the agent's own exit code stands. */
+function exitCodeFor({ operation, held }: LackingCall, outcome: RunOutcome): number | null {
+  const { task, intervalMs, targetRc } = operation;
+  if (task === "stop") return hasSucceeded(outcome) ? null : OCF_EXIT.stopBlocked;
+  if (outcome.status !== "done" || isRunning(outcome)) return null;
+  if (isProbe(operation) && hasHolder(operation)) {
     // The DC repeats an inconclusive probe, and leaves the copy alone meanwhile
-    return isStopped(outcome) && held.length > 0 ? outcome : recoded(OCF_EXIT.notInstalled);
+    return isStopped(outcome) && held.length > 0 ? null : OCF_EXIT.notInstalled;
   }
-  if (!isFailure({ operation, ...outcome })) return outcome;
+  if (!isFailure({ operation, ...outcome }) || isStopped(outcome)) return null;
+  if (intervalMs > 0) return HARMLESS_MONITORS.get(targetRc) ?? null;
+  if (!isRejection(outcome.rc)) return null;
+  // A rejected probe never makes a holder. Its ban would outlast the cause, unlike a failed start.
   // "Not configured" would stop the resource on all nodes
-  return isRejection(outcome.rc) ? recoded(OCF_EXIT.notInstalled) : { ...outcome, exitReason };
+  return isProbe(operation) ? OCF_EXIT.notRunning : OCF_EXIT.notInstalled;
 }

@@ -23,9 +23,6 @@ import { isLaunch, outcomeWithoutAgent, outcomeWithoutSecret } from "./missing-s
 import { type SecretsRecord, secretsRecord, secretsRemoval } from "./store-records.ts";
 import type { Held, Operation, OperationResult } from "./types.ts";
 
-/** A node writes its copy of a new shared secret a moment after the DC has learned of it. */
-const NEW_SECRET_WAIT_MS = 3_000;
-
 /** The agent's run, or the outcome of a call that has none. */
 export type AfterReading = { readonly request: SpawnRequest } | { readonly outcome: RunOutcome };
 
@@ -66,9 +63,7 @@ export class ResourceSecrets {
     const names = [...new Set(references.map(({ name }) => name))].filter((one) => !kept.has(one));
     if (names.length === 0) return withValues(call, kept);
     this.#reading.set(request.callId, { call, isKilled: false });
-    const waits = isLaunch(operation) || (isProbe(operation) && !isLook(operation));
-    const waitMs = waits ? NEW_SECRET_WAIT_MS : 0;
-    return { kind: "readSecrets", callId: request.callId, names, waitMs };
+    return { kind: "readSecrets", callId: request.callId, names };
   }
 
   onRead(callId: number, readings: ReadonlyMap<string, SecretReading>): AfterReading {

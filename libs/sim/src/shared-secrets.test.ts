@@ -34,3 +34,21 @@ test.each([1, 2, 3])("a slow node starts with the new value, seed %i", (seed) =>
   const calls = site.calls.filter((call) => call.node === "n3" && call.resource === "db");
   expect([...new Set(calls.map(({ parameters }) => parameters.password))]).toEqual(["new"]);
 });
+
+test("a reload that names a new secret waits for the node's copy", () => {
+  const site = new ScriptedSite({
+    world: { reload: { action: "reload", restartParameters: [] } },
+    resources: primitive("db"),
+  });
+  site.need("db", () => site.on("db").length > 0);
+  site.run(15_000);
+  site.calls.length = 0;
+  const text = secretText({ value: "new", by: "test", atMs: site.now });
+  site.send({ kind: "document", name: secretDocument("db"), expected: 0, text, by: "test" });
+  site.modify("resources", pairs("instance_attributes", "db-p", { password: "secret:db" }));
+  site.run(20_000);
+  const changes = site.calls.filter(({ task }) => task !== "monitor");
+  expect(changes.map(({ task, parameters }) => [task, parameters.password])).toEqual([
+    ["reload", "new"],
+  ]);
+});

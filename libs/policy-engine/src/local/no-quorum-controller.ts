@@ -8,13 +8,21 @@
  * CIB. This process may have missed some, so no stop begins until the executor has repeated them.
  */
 import { type Cib, clusterValue, configurationOf } from "@quorate/cib";
-import type { MonotonicMs, NodeName, ResourceId, SessionId, Time } from "@quorate/core";
+import {
+  FEATURE_LEVEL,
+  type MonotonicMs,
+  type NodeName,
+  type ResourceId,
+  type SessionId,
+  type Time,
+} from "@quorate/core";
 import { type OperationResult, isActivation, isFailure, withTies } from "@quorate/executor";
 import { type Action, Walk, type WalkEffect, restrictToNode } from "@quorate/transition";
 import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
 import { withResults } from "../explain/uncommitted-results.ts";
 import { NO_QUORUM_SESSION_PREFIX } from "@quorate/replica";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
+import { withSecretMark } from "../io/secret-mark.ts";
 import { withUsersStoppedFirst } from "../planning/graph/user-orderings.ts";
 import { tiedPrimitives } from "../resource-state/related-resources.ts";
 import { SelfFencing } from "./self-fencing.ts";
@@ -25,6 +33,8 @@ export interface NoQuorumConfig {
   readonly graceMs: number;
   /** The pause before a failure is retried. */
   readonly retryMs: number;
+  /** Returns the cluster's level. Default: that of this release. */
+  readonly featureLevel?: () => number;
 }
 
 /**
@@ -237,7 +247,8 @@ export class NoQuorumController {
 
   #ask(action: Action, time: Time): void {
     this.#askedAtMs = time.nowMs;
-    const operation = withTies(operationOf(action, this.#key()), this.#tiedTo(action.resource!));
+    const marked = withSecretMark(action, this.#config.featureLevel?.() ?? FEATURE_LEVEL);
+    const operation = withTies(operationOf(marked, this.#key()), this.#tiedTo(action.resource!));
     this.#effects.push({ kind: "executeLocal", operation });
   }
 

@@ -164,7 +164,10 @@ export class EngineParts {
         this.clientRequests.add(command.requestId, command, observations.tickedAtMs),
     });
     const { node, session, noQuorumGraceMs: graceMs, commandDeadTimeMs: retryMs } = config;
-    this.noQuorum = new NoQuorumController({ node, session, graceMs, retryMs }, time.nowMs);
+    this.noQuorum = new NoQuorumController(
+      { node, session, graceMs, retryMs, featureLevel: () => this.replica.featureLevel },
+      time.nowMs,
+    );
     this.outages = new QuorumOutages({ node, session });
     this.witness = new Witness(node, config.witnesses);
     if (stored.isCopy === true && store.clusterUuid !== null) store.doubt(0);

@@ -9,6 +9,7 @@ import {
   type OperationResult,
   conditionsOf,
   hasHolder,
+  hasProbedWithoutSecret,
   isFailure,
   isProbe,
   isRecheck,
@@ -52,8 +53,9 @@ export function doubtfulCopy(
   return notes.doubtful.get(keyOf(resource, node));
 }
 
-export function isInconclusive({ operation, rc }: OperationResult): boolean {
-  return isProbe(operation) && INCONCLUSIVE.has(rc);
+export function isInconclusive(result: OperationResult): boolean {
+  const { operation, rc } = result;
+  return (isProbe(operation) && INCONCLUSIVE.has(rc)) || hasProbedWithoutSecret(result);
 }
 
 export function hasInconclusiveProbe(
@@ -77,13 +79,17 @@ export function isHeldByMember(replica: Ledgered, place: Place): boolean {
   return isMember && holderAt(replica, place) !== undefined;
 }
 
-/** Call for every result. The DC logs the inconclusive probe of a holder as cancelled. */
+/**
+ * Call for every result. The DC logs the inconclusive probe of a holder as cancelled. A probe that
+ * fails without its secret may be the one that begins the holder.
+ */
 export function noteProbe({ notes }: Replica, node: NodeName, result: OperationResult): void {
   const { resource } = result.operation;
   if (!isProbe(result.operation)) return;
-  if (result.status !== "cancelled") notes.inconclusive.delete(keyOf(resource, node));
-  else if (isInconclusive(result))
+  const isCancelled = result.status === "cancelled";
+  if (isCancelled ? isInconclusive(result) : hasProbedWithoutSecret(result))
     notes.inconclusive.set(keyOf(resource, node), { resource, node });
+  else if (!isCancelled) notes.inconclusive.delete(keyOf(resource, node));
 }
 
 /** Call after every command, because a result too can end a holder. */

@@ -1,10 +1,10 @@
 /**
- * Delays the probes and starts on a node until it has tried to write the shared files, which its
- * agents may read, and the shared secrets that they name. A file that differs or cannot be written
- * delays nothing, and no fencing waits.
+ * Delays the probes, starts, reloads and arrivals on a node until it has tried to write the shared
+ * files, which its agents may read, and the shared secrets that they name. A file that differs or
+ * cannot be written delays nothing, and no fencing waits.
  */
 import { type BootId, type MonotonicMs, secretDocument, secretNameIn } from "@quorate/core";
-import { isProbe } from "@quorate/executor";
+import { isLaunch, isProbe } from "@quorate/executor";
 import type { Replica } from "@quorate/replica";
 import type { Action } from "@quorate/transition";
 import { isOperation } from "../../io/action-to-operation.ts";
@@ -23,7 +23,7 @@ export class FileWait {
 
   /** Returns when to ask again, or 0 if the action may be sent. */
   waitMs(action: Action, replica: Replica, nowMs: MonotonicMs): number {
-    if (!isOperation(action) || (!isProbe(action) && action.task !== "start")) return 0;
+    if (!isOperation(action) || (!isProbe(action) && !isLaunch(action))) return 0;
     if (this.#newest.applied !== replica.applied)
       this.#newest = { applied: replica.applied, version: newestVersion(sharedFiles(replica)) };
     const { node, agent, parameters } = action;
