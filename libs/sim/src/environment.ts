@@ -20,6 +20,7 @@ import type { Tolerance } from "./checks/pause-tolerance.ts";
 import type { PeerFailovers } from "./checks/peer-failovers.ts";
 import type { Mutation } from "./faults/mutation.ts";
 import type { Machine } from "./machine.ts";
+import type { SecretChecker } from "./checks/resource-secrets.ts";
 import type { Workload } from "./workload.ts";
 import type { Bus, BusClient } from "./world/bus.ts";
 import type { EventQueue } from "./world/event-queue.ts";
@@ -43,6 +44,7 @@ export interface Environment {
   readonly copies: ReplicatedCopies;
   readonly rolling: RollingMachines;
   readonly workload: Workload | null;
+  readonly secrets: SecretChecker | null;
 
   // Configuration shared by all nodes
   /** The nodes that bootstrapped the cluster. */

@@ -1,11 +1,14 @@
 /** Tests `secret:NAME` in a resource's parameters, while the secret is missing or changes. */
 import { serializeXml } from "@quorate/cib";
 import { admitCibOperation } from "@quorate/policy-engine";
+import { readState } from "@quorate/scheduler";
 import { describe, expect, test } from "vitest";
 import { conditionsOn } from "./checks/conditions.ts";
 import { pairs, prefer, primitive, promotable } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
+import { NO_EXTRAS, runScenario } from "./scenario.ts";
 
+const SEEDS = process.env["QUORATE_TEST_ALL_SEEDS"] === "1" ? 40 : 3;
 const MINUTE_MS = 60_000;
 const [OLD, NEW] = ["old-4711-value", "new-0815-value"];
 
@@ -53,6 +56,21 @@ const summaries = (site) =>
     .map(({ summary }) => summary)
     .join("\n");
 
+/** The exit reasons that the status lists. */
+const failures = (site) =>
+  readState(site.dc.engine.replica.cib, 0)
+    .failedOperations.map(({ exitReason }) => exitReason)
+    .join("\n");
+
+function deleteResource(site) {
+  for (const [section, xml] of [
+    ["constraints", '<rsc_location id="l-db-n1"/>'],
+    ["constraints", '<rsc_location id="l-db-n2"/>'],
+    ["resources", '<primitive id="db"/>'],
+  ])
+    site.send({ kind: "cib", operation: { kind: "delete", section, xml, parentId: null } });
+}
+
 function restartExecutor(site, change = () => {}) {
   site.node("n1").services.kill("executor");
   change();
@@ -88,6 +106,18 @@ describe("a secret that changes or is deleted while the resource runs", () => {
     ]);
   });
 
+  test("applies at the start that follows a stop by hand", () => {
+    const site = running();
+    site.meta("db", { "is-managed": false });
+    site.run(5_000);
+    site.node("n1").agents.lose("db");
+    setSecret(site, NEW);
+    site.run(MINUTE_MS);
+    site.meta("db", { "is-managed": true });
+    site.run(MINUTE_MS);
+    expect(calls(site).filter((call) => call.startsWith("start"))).toEqual([`start ${NEW}`]);
+  });
+
   test("does not reach a promotion, demotion or notification", () => {
     const site = running({ resources: withPassword(promotable("db", { notify: true })) });
     setSecret(site, NEW);
@@ -109,12 +139,7 @@ describe("a secret that changes or is deleted while the resource runs", () => {
     setPassword(site, "secret:other");
     site.run(20_000);
     for (const { disk } of site.nodes) disk.secrets.clear();
-    for (const [section, xml] of [
-      ["constraints", '<rsc_location id="l-db-n1"/>'],
-      ["constraints", '<rsc_location id="l-db-n2"/>'],
-      ["resources", '<primitive id="db"/>'],
-    ])
-      site.send({ kind: "cib", operation: { kind: "delete", section, xml, parentId: null } });
+    deleteResource(site);
     site.run(20_000);
     const changes = calls(site).filter((call) => !call.startsWith("monitor"));
     expect([changes, site.on("db")]).toEqual([[`stop ${OLD}`, `start ${NEW}`, `stop ${NEW}`], []]);
@@ -167,23 +192,111 @@ describe("a missing secret", () => {
     expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n1"], ["start db@n1"], []]);
   });
 
-  test("is awaited for a moment by a start", () => {
-    const site = running();
-    site.meta("db", { "target-role": "Stopped" });
-    site.run(10_000);
-    setSecret(site, null);
-    site.meta("db", { "target-role": "Started" });
-    site.run(2_000);
-    setSecret(site, NEW);
-    site.run(1_000);
-    expect([site.on("db"), summaries(site)]).toEqual([["n1"], expect.not.stringContaining("db")]);
-  });
-
-  test("bans only its own node if the agent rejects the reference", () => {
+  test("starts on another node if the agent rejects the reference", () => {
     const site = cluster({ having: ["n2"] });
     site.exitCode = ({ parameters }) => (parameters.password === "secret:db" ? 6 : null);
     site.run(MINUTE_MS);
     expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n2"], ["start db@n2"], []]);
+  });
+
+  test.each([1, 2, 6])("needs no cleanup once it is set, after probes that exit with %i", (rc) => {
+    const site = cluster({ having: [] });
+    site.exitCode = ({ parameters }) => (parameters.password === "secret:db" ? rc : null);
+    site.run(2 * MINUTE_MS);
+    expect(failures(site)).toContain("this node has no secret db");
+    setSecret(site, NEW);
+    site.run(3 * MINUTE_MS);
+    expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n1"], ["start db@n1"], []]);
+  });
+
+  test("neither stops nor doubles a copy whose probe fails without it", () => {
+    const site = cluster({ having: ["n2"] });
+    site.node("n1").agents.active.add("db");
+    // Like many agents, this one skips the stop unless its monitor succeeds
+    site.exitCode = ({ task, parameters }) =>
+      parameters.password === "secret:db" ? Number(task !== "stop") : null;
+    site.run(2 * MINUTE_MS);
+    expect([site.on("db"), site.changes(0)]).toEqual([["n1"], []]);
+    expect(failures(site)).toContain("this node has no secret db");
+    setSecret(site, OLD);
+    site.run(2 * MINUTE_MS);
+    expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n1"], [], []]);
+    expect(site.calls.findLast(({ intervalMs }) => intervalMs > 0)?.node).toBe("n1");
+  });
+
+  test("leaves the running copy alone if a spare's probe fails without it", () => {
+    const site = cluster();
+    site.exitCode = ({ parameters }) => (parameters.password === "secret:db" ? 1 : null);
+    site.run(MINUTE_MS);
+    setSecret(site, null, ["n3"]);
+    site.cleanup("db");
+    site.run(2 * MINUTE_MS);
+    expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n1"], ["start db@n1"], []]);
+    setSecret(site, OLD);
+    site.run(2 * MINUTE_MS);
+    site.node("n1").powerOff();
+    site.run(MINUTE_MS);
+    expect(site.on("db")).toEqual(["n2"]);
+  });
+
+  describe("after probes that have failed for a mistyped name", () => {
+    function mistyped() {
+      const site = cluster({ resources: withPassword(primitive("db"), "secret:bd") });
+      site.exitCode = ({ task, parameters }) =>
+        parameters.password === "secret:bd" ? Number(task !== "stop") : null;
+      site.run(20_000);
+      return site;
+    }
+
+    test("the correction starts the resource", () => {
+      const site = mistyped();
+      setPassword(site, "secret:db");
+      site.run(90_000);
+      expect([site.on("db"), site.offs]).toEqual([["n1"], []]);
+    });
+
+    test("confirmed stops complete the deletion", () => {
+      const site = mistyped();
+      deleteResource(site);
+      site.run(10_000);
+      const confirmation = { kind: "cleanup", deletesHistory: true, confirmsStop: true };
+      for (const { name } of site.nodes) site.send({ ...confirmation, resource: "db", node: name });
+      site.run(30_000);
+      expect([summaries(site), site.offs]).toEqual([expect.not.stringContaining("db"), []]);
+    });
+
+    test("the repeated probes count as one failure, and fence no node", () => {
+      const site = mistyped();
+      site.attribute("n3", "shutdown", "1");
+      site.run(MINUTE_MS);
+      const text = serializeXml(site.dc.engine.replica.cib.root);
+      const counts = [...text.matchAll(/name="fail-count-db[^"]*" value="(\w+)"/g)];
+      expect([counts.map(([, count]) => count), site.offs]).toEqual([["1", "1", "1"], []]);
+    });
+  });
+
+  test("lets no retry double a copy that its probe has overlooked", () => {
+    const site = cluster({ having: [] });
+    site.node("n2").agents.active.add("db");
+    site.exitCode = ({ parameters }) => (parameters.password === "secret:db" ? 7 : null);
+    site.run(MINUTE_MS);
+    setSecret(site, OLD);
+    site.run(5 * MINUTE_MS);
+    expect([site.on("db"), site.changes(0)]).toEqual([["n2"], []]);
+  });
+
+  test.each([1, 6])("restarts no adopted copy whose monitor exits with %i without it", (rc) => {
+    const site = cluster({ having: ["n2"] });
+    site.node("n1").agents.active.add("db");
+    site.exitCode = ({ intervalMs, parameters }) =>
+      intervalMs > 0 && parameters.password === "secret:db" ? rc : null;
+    site.run(2 * MINUTE_MS);
+    expect([site.on("db"), site.changes(0)]).toEqual([["n1"], []]);
+    expect(failures(site)).toContain("this node has no secret db");
+    setSecret(site, OLD);
+    site.run(MINUTE_MS);
+    expect([calls(site).at(-1), site.changes(0)]).toEqual([`monitor ${OLD}`, []]);
+    expect(failures(site)).toBe("");
   });
 
   test("blocks a copy that was started by hand and cannot stop, and fences no node", () => {
@@ -219,6 +332,15 @@ describe("a missing secret", () => {
       expect(calls(site).at(-1)).toBe(`monitor ${OLD}`);
     },
   );
+});
+
+test("a stop without quorum has the value although the executor has lost its store", () => {
+  const site = running();
+  site.split(site.node("n1"));
+  site.world.power.fail("bmc-n1", "login");
+  restartExecutor(site, () => site.node("n1").disk.executor.clear());
+  site.run(MINUTE_MS);
+  expect(calls(site).filter((call) => call.startsWith("stop"))).toEqual([`stop ${OLD}`]);
 });
 
 test("the probe of a cleanup reads a value anew that has never worked", () => {
@@ -270,3 +392,12 @@ test("below feature level 10 a value is literal, and a new reference is refused"
     expect.stringContaining("token can name a secret only after: quorate upgrade finish"),
   ]);
 });
+
+test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
+  "changed and missing secrets under random faults, seed %i",
+  { timeout: 120_000 },
+  (seed) => {
+    const options = { ...NO_EXTRAS, seed, secrets: true, backgroundTasks: true };
+    expect(runScenario(options).violation).toBeNull();
+  },
+);

@@ -2,6 +2,7 @@
 import { FEATURE_LEVEL, Prng } from "@quorate/core";
 import { type Convergence, converge } from "./checks/converge.ts";
 import { awaitIdleMode } from "./checks/idle-mode.ts";
+import { SecretChecker } from "./checks/resource-secrets.ts";
 import { Violation } from "./checks/violation.ts";
 import { Administrator } from "./faults/administrator.ts";
 import { breakOneConfig } from "./faults/bad-config.ts";
@@ -21,6 +22,7 @@ import { injectTwoNodeRace, withLongFenceTimeout } from "./faults/two-node-races
 import { injectRecovery } from "./faults/recovery.ts";
 import { RollingOperator } from "./faults/rolling-operator.ts";
 import { injectSbdFaults } from "./faults/sbd-faults.ts";
+import { editSecrets, provideSecrets, withSecrets } from "./faults/secret-editors.ts";
 import { injectSlowBmcs } from "./faults/slow-bmcs.ts";
 import { UnhealedFault } from "./faults/unhealed-fault.ts";
 import { WrongOutlets } from "./faults/wrong-outlets.ts";
@@ -143,7 +145,7 @@ export interface ScenarioOptions {
   /** The number of nodes, unless `twoNodes` is set. Default: 3 or 5. */
   readonly nodes?: number;
   /**
-   * Uses the timeouts of a real installation. This and the next eight are drawn by default in the
+   * Uses the timeouts of a real installation. This and the next nine are drawn by default in the
    * runs whose profile is chosen at random, and are off in the others.
    */
   readonly production?: boolean;
@@ -167,6 +169,11 @@ export interface ScenarioOptions {
   readonly rollingRuns?: boolean;
   /** Adds edits, pushes and restores of shared files to a run that has background tasks. */
   readonly sharedFiles?: boolean;
+  /**
+   * Gives the plain groups a secret that changes, is removed, or is missing on one node. Only at the
+   * newest feature level, and not with a lasting fault or a crowd.
+   */
+  readonly secrets?: boolean;
   /** Replaces the rolling reboots by drills, or by stops and starts of the cluster. Default: no. */
   readonly planned?: "drill" | "cluster-stop" | null;
   /** Leaves one fault unhealed when the others end. Such a run has no administrator. */
@@ -186,6 +193,7 @@ const PERCENT = {
   crowded: 15,
   wrongOutlets: 40,
   sharedFiles: 50,
+  secrets: 50,
 };
 /** Enough that each node gets more operations at once than its built-in limit. */
 const CROWDED_GROUPS_PER_NODE = 7;
@@ -209,6 +217,7 @@ export const NO_EXTRAS: Extras = {
   crowded: false,
   wrongOutlets: false,
   sharedFiles: false,
+  secrets: false,
 };
 
 export function runScenario(options: ScenarioOptions): ScenarioResult {
@@ -352,7 +361,10 @@ function play({
   const site =
     typeof chosen === "string" ? drawSite(seed, { kind: "faults", nodes, onlyResources }) : chosen;
   const groups = 1 + shape.below(3) + (isCrowded ? CROWDED_GROUPS_PER_NODE * nodes : 0);
+  const isNewest = (site?.featureLevel ?? FEATURE_LEVEL) === FEATURE_LEVEL;
+  const hasSecrets = more.secrets && isNewest && lastingFault === null && !isCrowded;
   const edits = [
+    ...(hasSecrets ? [withSecrets] : []),
     ...(profile === "races" && seed % 2 === 0 ? [withLongFenceTimeout] : []),
     ...(unfencing ? [withUnfencing] : []),
     ...(site === null ? [] : [(cib: string) => withSite(cib, site)]),
@@ -388,6 +400,10 @@ function play({
     monitoredDevices: isFrail() && profile !== "mixed" && !sbd,
   });
   if (production) world.sbd?.setMsgwait((2 * world.watchdogModel.timeoutMs) / 1_000);
+  if (hasSecrets) {
+    world.secrets = new SecretChecker();
+    provideSecrets(world);
+  }
   const hasOneLogin = isFrail();
   if (hasOneLogin) world.power.allowOneLogin();
   // With unfencing, the only allowed device fault is `drops` (a broken connection), because an
@@ -404,7 +420,7 @@ function play({
   if (production) world.note("production timeouts");
   if (randomOptions) world.note(`options: ${JSON.stringify(world.options)}`);
   const hasSwitches = !sbd && !fencesByWatchdog && !unfencing && !isolates;
-  const hasReadings = hasSwitches && (site?.featureLevel ?? FEATURE_LEVEL) === FEATURE_LEVEL;
+  const hasReadings = hasSwitches && isNewest;
   const mayMiswire = wrongOutlets && hasReadings && !onlyResources && !isRolling;
   const outlets = mayMiswire ? new WrongOutlets(world, seed) : null;
   let standing: Standing | null = null;
@@ -447,6 +463,7 @@ function play({
       outlets?.inject();
       if (more.sharedFiles && world.backgroundTasks)
         editFiles(world, new Prng(seed ^ 0xf11e5), FAULTS_MS);
+      if (hasSecrets) editSecrets(world, new Prng(seed ^ 0x5ec2e7), FAULTS_MS);
       injectSbdFaults(world, { seed, lastsMs: FAULTS_MS });
       disturb(world, { seed, profile, lastsMs: FAULTS_MS });
       if (kernelCrashes) injectKernelCrashes(world, { seed, lastsMs: FAULTS_MS });
@@ -458,6 +475,7 @@ function play({
     standing = unhealed?.judge() ?? null;
     unhealed?.repair();
     clients.stop();
+    world.secrets?.checkReplicas(world.nodes.values());
     return converge({ world, history: clients.history, administrator });
   });
   return { seed, profile, site, standing, ...outcome };
@@ -483,6 +501,8 @@ function drawExtras(
     crowded: has(PERCENT.crowded),
     wrongOutlets: has(PERCENT.wrongOutlets),
     sharedFiles: has(PERCENT.sharedFiles),
+    // The stored scenarios draw none from this sequence
+    secrets: new Prng(seed ^ 0x5ec19).below(100) < PERCENT.secrets && isAllowed,
   };
 }
 

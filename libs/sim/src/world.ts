@@ -35,6 +35,7 @@ import { Violation } from "./checks/violation.ts";
 import { SimNode } from "./sim-node.ts";
 import type { Environment } from "./environment.ts";
 import type { Mutation } from "./faults/mutation.ts";
+import type { SecretChecker } from "./checks/resource-secrets.ts";
 import type { Workload } from "./workload.ts";
 import { Bus, type BusAddress, type BusClient, type Reply } from "./world/bus.ts";
 import type { BusMessage } from "./world/bus-connection.ts";
@@ -201,6 +202,8 @@ export class World implements Environment {
   repairMs: { readonly least: number; readonly most: number } | null = null;
   /** The site that the cluster runs beside its groups. */
   workload: Workload | null = null;
+  /** Set if the groups have a secret. */
+  secrets: SecretChecker | null = null;
   readonly #foundingLevel: number | undefined;
   readonly checksInvariants: boolean;
   readonly #mutation: Mutation | null;

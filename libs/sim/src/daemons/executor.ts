@@ -88,6 +88,7 @@ export function startExecutor({
     secrets: {
       read(name, onRead) {
         const value = disk.secretCopies.files.get(name)?.slice(0, -1) ?? disk.secrets.get(name);
+        if (value !== undefined) world.secrets?.onRead(node, value);
         const why = `this node has no secret ${name}`;
         process.after(1, () =>
           onRead(value === undefined ? { ok: false, why } : { ok: true, value }),
@@ -128,6 +129,7 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
       const operation =
         secrets === undefined ? request.operation : { ...request.operation, parameters };
       world.checker.spawned(node, request);
+      world.secrets?.onCall(node, operation);
       world.tolerance.spawned(node, operation);
       if (world.timesOut(node.name, operation)) {
         world.workload?.onHang(operation);
