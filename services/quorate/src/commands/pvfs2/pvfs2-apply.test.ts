@@ -240,14 +240,16 @@ describe("a second administrator", () => {
   });
 
   test("pushes an edit during the stop, and the servers start again", async () => {
-    const write = (text: string): void => void (text.startsWith("Stopping all") && pushEdit());
+    const write = (text: string): void => {
+      if (text.startsWith("Stopping all")) pushEdit();
+    };
     const { code, said } = await apply(yaml(3), "--yes", { write });
     expect([code, running()]).toEqual([1, DAEMONS.slice(0, 2)]);
     expect(said).toContain(`somebody else has shared ${CONF_PATH}`);
   });
 
   test("interrupts the same change, and no server keeps running with the old file", async () => {
-    const { shareFile } = cluster.client;
+    const shareFile = cluster.client.shareFile.bind(cluster.client);
     vi.spyOn(cluster.client, "shareFile").mockImplementationOnce(async (request) => {
       await apply(yaml(3), "--yes", interruptedAtStop());
       cluster.steps();
