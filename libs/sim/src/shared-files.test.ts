@@ -2,8 +2,8 @@
 import { fileDocument } from "@quorate/core";
 import { FileSync, formatStoredFile, sharedFiles, withPush } from "@quorate/policy-engine";
 import { expect, test } from "vitest";
-import { clone } from "./directed/scripted-cib.ts";
-import { ScriptedSite } from "./directed/scripted-site.ts";
+import { clone, prefer, primitive } from "./directed/scripted-cib.ts";
+import { ScriptedSite, type ScriptedSiteOptions } from "./directed/scripted-site.ts";
 import { during, replace } from "./faults/patch-methods.ts";
 import { NO_EXTRAS, runScenario } from "./scenario.ts";
 
@@ -13,6 +13,27 @@ const PATH = "/etc/shop.conf";
 function shop(witnesses: readonly string[] = []) {
   const site = new ScriptedSite({ resources: clone("shop"), world: { witnesses } });
   site.need("the clone", () => site.on("shop").length === 3 - witnesses.length);
+  return sharing(site);
+}
+
+/** The resource runs on the DC, and `other` is its only spare. */
+function single(options: Partial<ScriptedSiteOptions> = {}) {
+  const site = new ScriptedSite({ resources: primitive("shop"), ...options });
+  site.need("the start", () => site.on("shop").length === 1);
+  site.lead(site.node(site.on("shop")[0]!));
+  const parts = sharing(site);
+  site.modify("constraints", `<constraints>${prefer("shop", parts.other.name, 1)}</constraints>`);
+  parts.push("first");
+  /** The spare's copy at each start of the resource, and at each migration. */
+  const found: (string | undefined)[] = [];
+  site.takesMs = ({ task }) => (
+    /^(?:start|migrate_to)$/.test(task) && found.push(parts.content()),
+    50
+  );
+  return { ...parts, found };
+}
+
+function sharing(site: ScriptedSite) {
   const other = site.nodes.findLast((node) => node !== site.dc)!;
   const content = () => other.disk.files.contents.get(PATH);
   function push(text: string, waitMs = 5_000): void {
@@ -93,10 +114,63 @@ test("a node that never reports its files holds its start for ten seconds, once"
   expect([restartMs(), restartMs()]).toEqual([10_000, 0]);
 });
 
-test("a witness writes no file", () => {
+test.each([false, true])(
+  "a late node is awaited again for a new push; forgotten: %s",
+  (forgets) => {
+    const { site, other, push } = shop();
+    const { files } = other.reachableEngine!.tasks!;
+    const startsAtOnce = (text: string): boolean => {
+      site.meta("shop-clone", { "target-role": "Stopped" });
+      site.need("the stop", () => site.on("shop").length === 0);
+      files.tick = () => {};
+      push(text);
+      site.meta("shop-clone", { "target-role": "Started" });
+      const isEarly = site.within(5_000, () => site.on("shop").length === 3);
+      site.need("the last start", () => site.on("shop").length === 3);
+      Reflect.deleteProperty(files, "tick");
+      site.run(5_000);
+      const expected = sharedFiles(site.dc!.engine!.replica).get(PATH)!.version;
+      if (forgets) site.send({ kind: "document", name: fileDocument(PATH), expected, text: "" });
+      site.run(5_000);
+      return isEarly;
+    };
+    expect([startsAtOnce("first"), startsAtOnce("second")]).toEqual([false, false]);
+  },
+);
+
+test("a start does not wait for the pushes that follow it", () => {
+  const { site, other, push } = single();
+  site.modify("constraints", `<constraints>${prefer("shop", other.name, 1_000)}</constraints>`);
+  const sinceMs = site.now;
+  // Like the restore of a backup, this pushes again as soon as the node has reported
+  for (let number = 0; site.on("shop")[0] !== other.name; number++) {
+    const reported = () =>
+      other.reachableEngine!.tasks!.attributes.get(other.name, "#private:#files");
+    const before = reported();
+    push(`version ${number}`, 0);
+    site.need("the report", () => reported() !== before, 10_000, 0.5);
+  }
+  expect(site.now - sinceMs).toBeLessThan(5_000);
+});
+
+test("a migration waits for the files of its target", () => {
+  const resources = primitive("shop", { "allow-migrate": true });
+  const { site, other, push, found } = single({ resources });
+  const slowWriter = replace(FileSync, "tick", () => () => {});
+  during(slowWriter, () => {
+    push("second");
+    site.modify("constraints", `<constraints>${prefer("shop", other.name, 1_000)}</constraints>`);
+    site.run(3_000);
+  });
+  site.need("the migration", () => site.on("shop")[0] === other.name);
+  expect([site.changes(0).at(-1)?.startsWith("start"), found]).toEqual([false, ["second"]]);
+});
+
+test("a witness writes no file, and is not reported for that", () => {
   const { site, push } = shop(["n3"]);
   push("first");
   expect(site.nodes.map(({ disk }) => disk.files.contents.size)).toEqual([1, 1, 0]);
+  expect(site.dc!.engine!.replica.view.members.map(({ node }) => node)).toEqual(["n1", "n2"]);
 });
 
 test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
