@@ -106,6 +106,11 @@ test("a link that is replaced before its check does not decide the path", () => 
   expect(resolveLinks(link, replaceLink)).toBe(join(top, "checked"));
 });
 
+test("the refusal of a symbolic link names the target to push", async () => {
+  symlinkSync("available/shop", path);
+  expect(await read()).toEqual(failure(`Push its target, ${join(top, "available", "shop")}`));
+});
+
 test("the longest name can be written", async () => {
   path = join(top, "ü".repeat(127));
   expect(await replace(null)).toEqual({ ok: true, value: true });
@@ -147,6 +152,19 @@ describe.runIf(process.getuid?.() === 0)("in a directory of another account", ()
     expect(await read()).toMatchObject({
       value: { flaw: expect.stringContaining("chown nobody") },
     });
+  });
+
+  test("a group that the account cannot set is a flaw, unless the directory gives it", async () => {
+    const file = { ...wanted("nobody"), group: "root" };
+    const write = () => access.perform(path, "replace", { file, found: null });
+    const why = "nobody can change its directory, and so must be in its group";
+    expect(await write()).toEqual(failure(why));
+    chownSync(theirs, uid, 0);
+    chmodSync(theirs, 0o2755);
+    expect(await write()).toEqual({ ok: true, value: true });
+    expect(await read()).toMatchObject({ value: { flaw: "" } });
+    chmodSync(theirs, 0o755);
+    expect(await read()).toMatchObject({ value: { flaw: expect.stringContaining(why) } });
   });
 
   test("a directory of root's below it is used with the account's rights", async () => {

@@ -13,12 +13,13 @@ import {
   lstatSync,
   openSync,
   readSync,
+  readlinkSync,
   renameSync,
   unlinkSync,
   writeFileSync,
 } from "node:fs";
-import { basename, dirname, join } from "node:path";
-import { type Account, findAccount, requireAccount } from "./accounts.ts";
+import { basename, dirname, join, resolve } from "node:path";
+import { findAccount, groupsOf, requireAccount } from "./accounts.ts";
 import { FileFailure, nullOn } from "./file-failure.ts";
 import { type Directory, inDirectory, requireOwnLink, resolveLinks } from "./safe-directory.ts";
 
@@ -67,6 +68,7 @@ interface Copy {
 }
 
 const { O_NOFOLLOW, O_NONBLOCK, O_RDONLY, S_IRWXG, S_IRWXO, S_IXGRP, S_IXOTH } = constants;
+const SETGID = 0o2000;
 /** A larger local file can be neither compared nor kept. */
 const READ_BYTES_MAX = 16 * 1_048_576;
 /** Leaves room for the affixes of a temporary file within the 255 bytes of a name. */
@@ -79,17 +81,17 @@ export const FILE_OPERATIONS: FileOperations = {
   }),
 
   read(path) {
-    const { copy, account, around } =
-      inDirectory({ path: dirname(path), create: false }, (directory) => ({
-        copy: readCopy(directory.entry(basename(path))),
-        account: directory.account,
-        around: lstatSync(directory.entry(".")),
-      })) ?? {};
-    if (!copy || !around) return null;
+    const found = inDirectory({ path: dirname(path), create: false }, (directory) => {
+      refuseLink(directory, path);
+      const copy = readCopy(directory.entry(basename(path)));
+      const around = lstatSync(directory.entry("."));
+      return copy && { copy, around, flaw: ownerFlaw(directory, copy) };
+    });
+    if (found === null) return null;
+    const { copy, around, flaw } = found;
     const { bytes, uid, gid, mode } = copy;
     const owner = findAccount("user", uid)?.name ?? String(uid);
     const group = findAccount("group", gid)?.name ?? String(gid);
-    const flaw = ownerFlaw(account ?? null, copy);
     return {
       content: bytes.toString("base64"),
       owner,
@@ -189,16 +191,30 @@ function removeTemporaries(directory: Directory, name: string): void {
   }
 }
 
-function requireOwner({ account }: Directory, copy: Copy): void {
-  const flaw = ownerFlaw(account, copy);
+/** Another account's link gets no advice, because that account has chosen its target. */
+function refuseLink({ account, entry }: Directory, path: string): void {
+  const target = nullOn(["EINVAL", "ENOENT"], () => readlinkSync(entry(basename(path))));
+  if (target === null || account !== null) return;
+  throw new FileFailure(
+    `it is a symbolic link. Push its target, ${resolve(dirname(path), target)}`,
+  );
+}
+
+function requireOwner(directory: Directory, copy: Copy): void {
+  const flaw = ownerFlaw(directory, copy);
   if (flaw !== "") throw new FileFailure(flaw);
 }
 
-/** An account cannot give a file to another one. */
-function ownerFlaw(account: Account | null, { uid }: Copy): string {
-  if (account === null || account.id === uid) return "";
+/** An account cannot give a file to another one, or to a group that it is not in. */
+function ownerFlaw({ account, entry }: Directory, { uid, gid }: Copy): string {
+  if (account === null) return "";
   const { name } = account;
-  return `${name} can change its directory, and so must own it (chown ${name}: FILE)`;
+  const flaw = (need: string): string =>
+    `${name} can change its directory, and so must ${need} (chown ${name}: FILE)`;
+  if (account.id !== uid) return flaw("own it");
+  const directory = lstatSync(entry("."));
+  const isInherited = (directory.mode & SETGID) !== 0 && directory.gid === gid;
+  return isInherited || groupsOf(account).includes(gid) ? "" : flaw("be in its group");
 }
 
 function reliesOn(directory: Stats, { gid, mode }: Copy): boolean {
