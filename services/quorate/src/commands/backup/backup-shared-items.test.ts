@@ -60,6 +60,15 @@ test("a restore adds what is missing, but not in a dry run", async () => {
   expect((await restore("all.xml")).text).toContain("No changes");
 });
 
+test("a restore says where a node has kept the file that it has replaced", async () => {
+  await cluster.client("root").listFiles();
+  await unshare();
+  writeFileSync(path, "edited since");
+  const { text } = await restore("all.xml");
+  const [, kept = ""] = /n1 has kept its old file as\s+(\S+)/.exec(text) ?? [];
+  expect(kept && readFileSync(kept, "utf8")).toBe("edited since");
+});
+
 test("a restore replaces a later version only with --replace-shared", async () => {
   await share("later", Buffer.from("later"));
   const later = await shared();

@@ -10,7 +10,7 @@ import {
   secretNameProblem,
   secretValueProblem,
 } from "@quorate/core";
-import { problemLines } from "../files/file-results.ts";
+import { keptLines, problemLines } from "../files/file-results.ts";
 
 export interface SharedItems {
   readonly secrets: readonly { readonly name: string; readonly value: string }[];
@@ -147,9 +147,10 @@ function fileSteps(cli: Cli, saved: SharedItems, present: SharedItems): readonly
       const client = await cli.client();
       await client.shareFile({ file, expected: old?.version ?? 0, by: cli.environment.user });
       const listed = await client.listFiles({ paths: [path] });
+      const lines = listed.flatMap((one) => [...keptLines(one), ...problemLines(one)]);
       writeWarnings(
         cli,
-        listed.flatMap(problemLines).map((line) => `${path}: ${line}`),
+        lines.map((line) => `${path}: ${line}`),
       );
     };
     return { item: `file ${path}`, isNew: old === undefined, apply };

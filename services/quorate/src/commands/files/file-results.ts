@@ -20,11 +20,15 @@ export function printSpread(cli: Cli, file: ListedFile, source: string | null = 
     ...(offline.length === 0 ? [] : [`${NAMES.format(offline)} ${later}`]),
   ];
   cli.printLine(`${path}: ${parts.join("; ")}`);
-  for (const { node, kept } of nodes)
-    if (kept !== "") cli.printLine(`  ${node} has kept its old file as ${kept}`);
   const problems = problemLines(file);
-  for (const line of problems) cli.printLine(`  ${line}`);
+  for (const line of [...keptLines(file), ...problems]) cli.printLine(`  ${line}`);
   return problems.length === 0 ? EXIT.ok : EXIT.error;
+}
+
+export function keptLines({ nodes }: ListedFile): readonly string[] {
+  return nodes.flatMap(({ node, kept }) =>
+    kept === "" ? [] : `${node} has kept its old file as ${kept}`,
+  );
 }
 
 /** Says why running nodes lack the shared version, and what to do. */
