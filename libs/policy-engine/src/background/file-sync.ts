@@ -8,7 +8,7 @@ import { FILE_REPORT, type FileReport, newestVersion } from "../shared-files/fil
 import { type FileState, FileWriter, type WriterPorts } from "../shared-files/file-writer.ts";
 import { type SharedFile, sharedFiles } from "../shared-files/stored-file.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
-import type { TaskContext } from "./task-context.ts";
+import { type TaskContext, memberBootId } from "./task-context.ts";
 
 export interface FilePorts extends WriterPorts {
   isWitness(): boolean;
@@ -45,7 +45,7 @@ export class FileSync {
   /** The paths to compare again although their version is the same. */
   readonly #due = new Set<string>();
   #checks: Check[] = [];
-  /** Until then the replica may be replaying old entries, so nothing is written or reported. */
+  /** While the replica may be replaying or lacking entries, nothing is written or reported. */
   #hasCaughtUp = false;
   #isWorking = false;
   #pollAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
@@ -127,9 +127,11 @@ export class FileSync {
     const { path, version } = file;
     this.#isWorking = true;
     this.#due.delete(path);
-    this.#writer.update(file, (state) => {
+    this.#writer.update(file, this.#context.engine.clusterUuid, (state) => {
       this.#isWorking = false;
-      if (state !== null) this.#note(path, { ...state, version });
+      this.#hasCaughtUp = state !== null;
+      if (state === null) this.#due.add(path);
+      else this.#note(path, { ...state, version });
       this.tick();
     });
   }
@@ -179,12 +181,10 @@ export class FileSync {
       .toSorted(([a], [b]) => (a < b ? -1 : 1));
   }
 
-  /** Only members have transient attributes. */
   #report(): void {
-    const { node, engine } = this.#context;
-    const { condition, bootId } = engine.replica.nodes.get(node) ?? {};
-    if (!this.#hasCaughtUp || condition !== "member") return;
-    if (!bootId || bootId !== engine.report?.bootId) return;
+    const { node } = this.#context;
+    const bootId = memberBootId(this.#context);
+    if (!this.#hasCaughtUp || bootId === null) return;
     const lacking = this.#lacking().map(([path]) => path);
     const report: FileReport = {
       bootId,

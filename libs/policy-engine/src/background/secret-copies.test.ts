@@ -36,8 +36,8 @@ function boot(disk: Disk, cluster: string | null = "A", founding = "monday") {
   replica.founding = founding;
   const clock = { nowMs: 0 };
   const context = fakeTaskContext({ node: "a", replica, clock });
+  Object.assign(context.engine, { clusterUuid: cluster });
   const copies = new SecretCopies(context, new AttributeWriter(context), {
-    clusterUuid: () => cluster,
     read: (onRead) => onRead(null, { record: disk.record, files: new Map(disk.files) }),
     change({ record, files }, written) {
       try {

@@ -20,11 +20,9 @@ import {
   copyText,
   planCopies,
 } from "./secret-copy-plan.ts";
-import type { TaskContext } from "./task-context.ts";
+import { type TaskContext, memberBootId } from "./task-context.ts";
 
 export interface SecretCopyPorts {
-  /** Null until this node's store belongs to a cluster. */
-  clusterUuid(): string | null;
   read(onRead: (failure: unknown, stored: StoredCopies) => void): void;
   change(change: CopyChange, written: Written): void;
 }
@@ -83,21 +81,20 @@ export class SecretCopies {
 
   tick(): void {
     if (this.#isWorking) return;
-    const cluster = this.#ports.clusterUuid();
-    if (cluster === null) return this.#waiting.splice(0).forEach((done) => done(this.#report));
     const { engine, timers } = this.#context;
+    const cluster = engine.clusterUuid;
+    if (cluster === null) return this.#waiting.splice(0).forEach((done) => done(this.#report));
     const hasCaughtUp = engine.replica.applied >= (this.#awaitedIndex ?? Number.POSITIVE_INFINITY);
     const isDue = hasCaughtUp || this.#waiting.length > 0 || timers.nowMs() >= this.#dueMs;
     if (this.#hasReplicaChanged() || isDue) this.#pass(cluster);
     else this.#announce();
   }
 
-  /** The DC waits for this before an operation that needs a secret. Only members have attributes. */
+  /** The DC waits for this before an operation that needs a secret. */
   #announce(): void {
-    const { node, engine } = this.#context;
-    const { condition, bootId } = engine.replica.nodes.get(node) ?? {};
-    if (this.#version === 0 || this.#awaitedIndex !== null || condition !== "member") return;
-    if (!bootId || bootId !== engine.report?.bootId) return;
+    const { node } = this.#context;
+    const bootId = memberBootId(this.#context);
+    if (this.#version === 0 || this.#awaitedIndex !== null || bootId === null) return;
     const value = secretReportText(bootId, this.#version);
     this.#attributes.set({ node, name: SECRET_REPORT, value, dampenMs: 0 });
   }

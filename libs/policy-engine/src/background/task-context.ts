@@ -1,7 +1,7 @@
 /**
  * The engine state that background tasks read, and the function with which they write to the log.
  */
-import type { Log, NodeName, Time, Timers } from "@quorate/core";
+import type { BootId, Log, NodeName, Time, Timers } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { RaftStatus } from "@quorate/raft";
 import type { CommandOutcome } from "@quorate/replica";
@@ -18,6 +18,8 @@ export type { CommandDraft };
 export interface TaskContext {
   readonly node: NodeName;
   readonly engine: RefusalSource & {
+    /** Changes at a recovery. Null until this node's store belongs to a cluster. */
+    readonly clusterUuid: string | null;
     readonly raftStatus: Pick<RaftStatus, "role" | "leader">;
     readonly connectedQuorum: boolean;
     readonly isInTransition?: boolean;
@@ -37,6 +39,12 @@ export interface TaskContext {
 export function isDc({ node, engine }: TaskContext): boolean {
   const { connectedQuorum, raftStatus, replica } = engine;
   return connectedQuorum && raftStatus.role === "leader" && replica.view.dc === node;
+}
+
+/** Returns this node's boot if the log knows it as a member. Only members have attributes. */
+export function memberBootId({ node, engine }: TaskContext): BootId | null {
+  const { condition, bootId } = engine.replica.nodes.get(node) ?? {};
+  return condition === "member" && bootId && bootId === engine.report?.bootId ? bootId : null;
 }
 
 export function timeOf({ timers }: TaskContext): Time {

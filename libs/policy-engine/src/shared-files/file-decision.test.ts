@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { NO_FILE, decideFile } from "./file-decision.ts";
 
+const RECOVERED = { override: "now", cluster: "former", had: "old" };
 const WROTE_OLD = { override: "now", had: "old" };
 const INTERRUPTED = { override: "now", had: "older", writing: "old" };
 const BEFORE_RESTORE = { override: "earlier", had: "old" };
@@ -18,6 +19,8 @@ test.each([
   { name: "an edit after a crash", record: INTERRUPTED, found: "edit", want: "conflict" },
   { name: "a restored edit", record: BEFORE_RESTORE, found: "edit", want: "keepAndWrite" },
   { name: "a restored deletion", record: BEFORE_RESTORE, found: NO_FILE, want: "write" },
+  { name: "a write before a recovery", record: RECOVERED, found: "old", want: "keepAndWrite" },
+  { name: "an edit before a recovery", record: RECOVERED, found: "edit", want: "conflict" },
   { name: "a needless restore", record: { override: "", had: "new" }, found: "new", want: "adopt" },
   {
     name: "a current file",
@@ -26,5 +29,5 @@ test.each([
     want: "nothing",
   },
 ])("$name: $want", ({ record, found, want }) =>
-  expect(decideFile({ wanted: "new", found }, "now", record)).toBe(want),
+  expect(decideFile({ wanted: "new", found }, { override: "now" }, record)).toBe(want),
 );

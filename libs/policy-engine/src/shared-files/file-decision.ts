@@ -8,10 +8,15 @@ export type Fingerprint = string;
 
 export const NO_FILE: Fingerprint = "none";
 
-/** What a node remembers about one file. It is durable before the file changes. */
-export interface FileRecord {
-  /** The first push or restore that this node has last obeyed. */
+export interface FileSource {
+  /** The last first push or restore. */
   readonly override: string;
+  /** The cluster's UUID, which `quorate recover` changes. */
+  readonly cluster: string | null;
+}
+
+/** What a node remembers about one file. It is durable before the file changes. */
+export interface FileRecord extends FileSource {
   /** The copy that this node has last written, adopted or kept. */
   readonly had: Fingerprint;
   /** The copy that it is writing. After a crash, the disk may have either. */
@@ -29,14 +34,16 @@ export type FileDecision = "nothing" | "adopt" | "write" | "keepAndWrite" | "con
 
 export function decideFile(
   { wanted, found }: Comparison,
-  override: string,
+  { override, cluster }: FileSource,
   record: FileRecord | undefined,
 ): FileDecision {
   const isOverridden = record?.override !== override;
+  const isSameSource = !isOverridden && record.cluster === cluster;
   if (found === wanted) {
-    const isRecorded = !isOverridden && record.had === found && record.writing === undefined;
+    const isRecorded = isSameSource && record.had === found && record.writing === undefined;
     return isRecorded ? "nothing" : "adopt";
   }
-  if (isOverridden) return found === NO_FILE ? "write" : "keepAndWrite";
-  return found === record.had || found === record.writing ? "write" : "conflict";
+  if (!isOverridden && found !== record.had && found !== record.writing) return "conflict";
+  // After a recovery, this may be the last copy of a push that the log has lost
+  return isSameSource || found === NO_FILE ? "write" : "keepAndWrite";
 }

@@ -2,7 +2,7 @@
  * Brings one file on this node up to date. The steps are ordered so that a crash between any two
  * of them loses no local edit, and turns no write of this node into a conflict.
  */
-import type { NodeName, Result } from "@quorate/core";
+import { type NodeName, type Result, ok } from "@quorate/core";
 import {
   type Comparison,
   type FileRecord,
@@ -60,23 +60,27 @@ export class FileWriter {
     this.#shared = shared;
   }
 
-  /** Answers null if the version is no longer shared. */
-  update(file: SharedFile, onDone: (state: FileState | null) => void): void {
-    run(this.#update(file), (result) => {
+  /** Answers null if the version is no longer shared, or no majority confirms that it is. */
+  update(
+    file: SharedFile,
+    cluster: string | null,
+    onDone: (state: FileState | null) => void,
+  ): void {
+    run(this.#update(file, cluster), (result) => {
       if (result.ok) return onDone(result.value);
       onDone({ state: "failed", detail: result.error, kept: "", hasHadShared: false });
     });
   }
 
-  *#update(file: SharedFile): Work<FileState | null> {
+  *#update(file: SharedFile, cluster: string | null): Work<FileState | null> {
     const ports = this.#ports;
-    const override = overrideFor(file, this.#node);
+    const source = { override: overrideFor(file, this.#node), cluster };
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       this.#records ??= yield* ask<FileRecords>((onDone) => ports.readRecords(onDone));
       const record = this.#records.get(file.path);
       const { wanted, found } = yield* ask<Comparison>((onDone) => ports.compare(file, onDone));
-      const decision = decideFile({ wanted, found }, override, record);
-      const keptBefore = record?.override === override ? (record.kept ?? "") : "";
+      const decision = decideFile({ wanted, found }, source, record);
+      const keptBefore = record?.override === source.override ? (record.kept ?? "") : "";
       if (decision === "conflict") {
         const detail = found === NO_FILE ? "deleted" : "changed";
         return { state: "differs", detail, kept: "", hasHadShared: record?.had === wanted };
@@ -85,20 +89,26 @@ export class FileWriter {
       // The copy of an interrupted write has not been reported yet
       let kept = record?.writing === undefined ? "" : keptBefore;
       if (decision !== "adopt") {
-        yield* ask((onDone) => ports.catchUp(onDone));
-        if (this.#shared().get(file.path)?.version !== file.version) return null;
+        if (!(yield* this.#isLatest(file))) return null;
         if (decision === "keepAndWrite") {
           const copy = yield* ask<string | null>((onDone) => ports.keep(file, found, onDone));
           if (copy === null) continue;
           kept = copy;
         }
-        yield* this.#record(file.path, { override, had: found, writing: wanted, kept });
+        yield* this.#record(file.path, { ...source, had: found, writing: wanted, kept });
         if (!(yield* ask<boolean>((onDone) => ports.replace(file, found, onDone)))) continue;
       }
-      yield* this.#record(file.path, { override, had: wanted, kept });
+      yield* this.#record(file.path, { ...source, had: wanted, kept });
       return current(kept);
     }
     return { state: "failed", detail: "it keeps changing", kept: "", hasHadShared: false };
+  }
+
+  *#isLatest({ path, version }: SharedFile): Work<boolean> {
+    const hasCaughtUp = yield* ask<boolean>((onDone) =>
+      this.#ports.catchUp((result) => onDone(ok(result.ok))),
+    );
+    return hasCaughtUp && this.#shared().get(path)?.version === version;
   }
 
   *#record(path: string, record: FileRecord): Work<void> {

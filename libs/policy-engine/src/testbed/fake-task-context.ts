@@ -18,6 +18,7 @@ export function fakeTaskContext({ node, replica, clock, onApplied }: FakeTaskOpt
     node,
     engine: {
       replica,
+      clusterUuid: "test",
       connectedQuorum: true,
       report: null,
       get raftStatus() {

@@ -89,7 +89,7 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
       },
       networkFile: networkFile(parts),
       files: filePorts(parts, loop),
-      secrets: secretFiles(parts, loop),
+      secrets: secretFiles(parts),
       ...(world.network.segments.length > 0 && { networks: new NetworkWatch(parts) }),
       checkReplication: createReplicationCheck({
         engine: loop.engine,
@@ -108,11 +108,10 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
   );
 }
 
-function secretFiles(parts: EngineProcess, { engine }: PolicyLoop): SecretCopyPorts {
+function secretFiles(parts: EngineProcess): SecretCopyPorts {
   const { node, world, process } = parts;
   const { disk } = node;
   return {
-    clusterUuid: () => engine.clusterUuid,
     read: (onRead) => onRead(null, disk.secretCopies),
     change({ record, files }, written) {
       const complete = (): void => {

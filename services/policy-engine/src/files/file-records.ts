@@ -1,9 +1,9 @@
 /** What a node stores about shared files in its data directory, which only root can read. */
-import { mkdir, open, readFile, readdir } from "node:fs/promises";
+import { mkdir, readFile, readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type WallMs, isQuorateError } from "@quorate/core";
 import type { FileRecord, FileRecords } from "@quorate/policy-engine";
-import { readText, writeDurable } from "@quorate/runtime";
+import { readText, syncDirectory, writeDurable } from "@quorate/runtime";
 
 const RECORDS_FILE = "shared-files.json";
 const KEPT_DIRECTORY = "kept-files";
@@ -37,10 +37,8 @@ export async function keepCopy(
   let name = isKept ? last : timeName(atMs);
   for (let ms = atMs + 1; !isKept && names.includes(name); ms++) name = timeName(ms);
   await writeDurable(join(directory, name), bytes, 0o600);
-  for (let made = directory; made.length > join(data).length; made = dirname(made)) {
-    await using parent = await open(dirname(made));
-    await parent.sync();
-  }
+  for (let made = directory; made.length > join(data).length; made = dirname(made))
+    await syncDirectory(dirname(made));
   return join(directory, name);
 }
 

@@ -4,7 +4,6 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import {
   type DiskStall,
-  type Engine,
   type SecretCopyPorts,
   BackgroundTasks,
   PolicyLoop,
@@ -131,7 +130,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
       networks,
       ownProperties: () => own,
       hostKeys: hostKeyFiles(options),
-      secrets: secretFiles(options, engine),
+      secrets: secretFiles(options),
       checkReplication: (onDone) => void parts.checkCopies().then(onDone),
       rolling: rollingPorts(options, parts, engine),
       findSharedNodes: (cib, onDone) =>
@@ -185,12 +184,11 @@ function hostKeyFiles({ config, shutdown }: StartOptions): HostKeyPorts {
   };
 }
 
-function secretFiles({ config, shutdown }: StartOptions, engine: Engine): SecretCopyPorts {
+function secretFiles({ config, shutdown }: StartOptions): SecretCopyPorts {
   const directory = sharedSecretsDirectory(config.paths.data);
   let writing: Promise<void> = Promise.resolve();
   shutdown.on("secret files", () => writing);
   return {
-    clusterUuid: () => engine.clusterUuid,
     read: (onRead) =>
       void readCopies(directory).then(
         (stored) => onRead(null, stored),
