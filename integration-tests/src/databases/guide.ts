@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { SystemdMachine } from "../systemd/machines/machine.ts";
-import { guideSteps } from "../testbed/guide-steps.ts";
+import { guideSteps, machinesOf } from "../testbed/guide-steps.ts";
 import { DEBIAN_12, selectedDebian } from "@quorate/fixtures/debian-release";
 import { installation } from "@quorate/fixtures/installation";
 
@@ -27,7 +27,7 @@ export async function followSection(
     for (const machine of all) await machine.must(`sed -i s,/15/,/17/,g ${POSTGRESQL_RECIPE}`);
   for (const step of steps) {
     if (step.kind === "file") {
-      for (const { root } of all) write(join(root, step.path), step.text);
+      for (const { root } of machinesOf(step, all)) write(join(root, step.path), step.text);
     } else if (step.kind === "command") {
       const some = step.on === "each" ? all : [machines.get(step.on)!];
       await Promise.all(some.map((machine) => machine.must(step.command)));

@@ -11,6 +11,7 @@ import {
   type GuideStep,
   guideSections,
   isAsShown,
+  machinesOf,
 } from "../testbed/guide-steps.ts";
 import { installation } from "@quorate/fixtures/installation";
 import type { MachineShell } from "./machines/shell.ts";
@@ -61,7 +62,7 @@ export function makePageReader(machines: ReadonlyMap<string, MachineShell>): Pag
   return {
     async run(on, shown, want) {
       const command = shown.replace("--token ...", `--token ${token}`);
-      const chosen = [...machines.values()].filter(({ name }) => on === "each" || on === name);
+      const chosen = machinesOf({ on }, machines.values());
       expect(chosen, `machines for the prompt ${on}#`).not.toEqual([]);
       await Promise.all(chosen.map((machine) => typeOn(machine, command, want)));
     },

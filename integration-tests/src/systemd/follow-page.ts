@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, test } from "vitest";
-import type { GuideStep } from "../testbed/guide-steps.ts";
+import { type GuideStep, machinesOf } from "../testbed/guide-steps.ts";
 import { type PageReader, makePageReader, nameOf } from "./docs-page-runner.ts";
 import type { PduRack } from "./pdu-rack.ts";
 
@@ -47,7 +47,7 @@ export function followPage(
       case "boot":
         return hasFencing ? rack().plugIn(step.node) : cluster.machine(step.node).powerOn();
       case "file":
-        for (const { root } of cluster.machines.values())
+        for (const { root } of machinesOf(step, cluster.machines.values()))
           writeFileSync(join(root, step.path), step.text);
         return;
       case "copy":

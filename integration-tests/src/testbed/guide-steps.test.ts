@@ -6,7 +6,7 @@ test("finds files, commands with their output, crashes and boots, in order", () 
     "Write `/root/a.yaml`:\n\n```yaml\nx: 1\n```\n\n```console\neach# one --x\nsaid\nmore\nnode2# two\n```\n" +
     "It dies.<!-- test: crash node2 --> And boots.<!-- test: boot node2 -->\n";
   expect(guideSteps(page)).toEqual([
-    { kind: "file", path: "/root/a.yaml", text: "x: 1\n" },
+    { kind: "file", on: "each", path: "/root/a.yaml", text: "x: 1\n" },
     { kind: "command", on: "each", command: "one --x", want: "said\nmore\n" },
     { kind: "command", on: "node2", command: "two", want: "" },
     { kind: "crash", node: "node2" },
@@ -22,6 +22,13 @@ test("finds blocks inside lists, continued commands and copied files", () => {
     { kind: "command", on: "each", command: "one \\\n  two", want: "said\n  more\n" },
     { kind: "copy", node: "node1", path: "/root/key" },
   ]);
+});
+
+test("a file that the page pushes is written only on the pushing node", () => {
+  const file = (path: string): string => `Write \`${path}\`:\n\n\`\`\`ini\nx\n\`\`\`\n\n`;
+  const push = "```console\nnode2# quorate file push /etc/a.conf \\\n  /etc/b\n```\n";
+  const steps = guideSteps(["/etc/a", "/etc/a.conf", "/etc/b"].map(file).join("") + push);
+  expect(steps.map(({ on }) => on)).toEqual(["each", "node2", "node2", "node2"]);
 });
 
 test.each([

@@ -1,8 +1,9 @@
 /** Parses a docs page into steps: files to write, commands to run, and their expected output. */
 
 export type GuideStep =
-  | { readonly kind: "file"; readonly path: string; readonly text: string }
-  /** A command to run. `on` is a node name, or "each" for all nodes. */
+  /** A file to write. `on` is a node name, or "each" for all nodes. */
+  | { readonly kind: "file"; readonly on: string; readonly path: string; readonly text: string }
+  /** A command to run. `on` is as for a file. */
   | {
       readonly kind: "command";
       readonly on: string;
@@ -18,12 +19,13 @@ export type GuideStep =
 
 const BLOCK = /^( *)```(yaml|ini|console)\n([^]*?)^ *```/;
 const NOTE = /<!-- test: (crash|boot|copy) (\w+)(?: (\S+))? -->/;
+const PUSH = /^ *(\w+)# quorate file push ((?:.*\\\n)*.*)/gm;
 const PARTS = new RegExp(`${BLOCK.source}|${NOTE.source}`, "gm");
 
 /**
  * Returns the steps of a docs page. A code block that shows a file's content becomes a step that
  * writes the file; the file's path is the last absolute path quoted before the block. Code blocks
- * may be indented inside lists.
+ * may be indented inside lists. A file that the page pushes is written only on the pushing node.
  */
 export function guideSteps(page: string): readonly GuideStep[] {
   return [...page.matchAll(PARTS)].flatMap((part): readonly GuideStep[] => {
@@ -33,8 +35,23 @@ export function guideSteps(page: string): readonly GuideStep[] {
     if (note === "copy") return [{ kind: "copy", node, path: file }];
     if (kind === "console") return commandsOf(text);
     const [, path = ""] = /[^]*`(\/[^`]+)`/.exec(page.slice(0, part.index)) ?? [];
-    return [{ kind: "file", path, text }];
+    return [{ kind: "file", on: writerOf(path, page.slice(part.index)), path, text }];
   });
+}
+
+/** Returns the machines that a step's `on` names. */
+export function machinesOf<T extends { readonly name: string }>(
+  { on }: { readonly on: string },
+  machines: Iterable<T>,
+): readonly T[] {
+  return [...machines].filter(({ name }) => on === "each" || on === name);
+}
+
+function writerOf(path: string, rest: string): string {
+  const push = [...rest.matchAll(PUSH)].find(([, , paths = ""]) =>
+    paths.split(/\s+/).includes(path),
+  );
+  return push?.[1] ?? "each";
 }
 
 export interface GuideSection {

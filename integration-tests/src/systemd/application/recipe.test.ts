@@ -1,6 +1,7 @@
 /** Follows docs/recipes/your-own-application.md, and checks what its prose promises. */
 import { describe, expect, test } from "vitest";
 import { followSection } from "../../databases/guide.ts";
+import { machinesOf } from "../../testbed/guide-steps.ts";
 import { STEP_MS, WAIT_MS, makePageReader, sectionsOf } from "../docs-page-runner.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { writeFiles } from "../unit-resources/unit-cluster.ts";
@@ -25,7 +26,8 @@ describe.runIf(HAS_MACHINES)("the recipe for one's own application", { timeout: 
     expect(steps).not.toEqual([]);
     for (const step of steps) {
       if (step.kind === "file") {
-        for (const machine of machines.values()) writeFiles(machine, { [step.path]: step.text });
+        for (const machine of machinesOf(step, machines.values()))
+          writeFiles(machine, { [step.path]: step.text });
       } else if (step.kind === "command") {
         await makePageReader(machines).run(step.on, step.command, step.want);
       } else throw new Error(`this page may have no step of the kind ${step.kind}`);

@@ -13,7 +13,8 @@ export interface ManualActs {
   readonly checkpoint: string;
   /** Fails unless the server then refuses a connection. */
   useAllConnections(seconds: number): string;
-  setMaxConnections(count: number): string;
+  /** The file with the settings of all servers. */
+  readonly sharedFile: string;
   readonly showMaxConnections: string;
   /** Leaves the data directory as the server's package creates it. */
   readonly reinstall: string;
@@ -43,12 +44,11 @@ END
     : >/tmp/refused
     for session in $(seq 100); do hold; done
     while [ $(date +%s) -lt $end ]; do hold; sleep 0.2; done; wait; grep -q 'too many' /tmp/refused`,
-  setMaxConnections: (count) =>
-    `echo max_connections=${count} >>$(echo /etc/postgresql/*/main/conf.d/cluster.conf)`,
+  sharedFile: "$(echo /etc/postgresql/*/main/conf.d/cluster.conf)",
   showMaxConnections: `${LOCAL_PSQL} -c "show max_connections"`,
   reinstall: `data=${PG_DATA}; rm -r $data && ${AS_POSTGRES} ${PG_PROGRAMS}/initdb -N $data`,
   keptData: "/var/lib/postgresql/*/main.lost-*",
-  useFeature: `echo primary_slot_name=$(hostname) >>$(echo /etc/postgresql/*/main/conf.d/cluster.conf)
+  useFeature: `echo primary_slot_name=$(hostname) >>$(echo /etc/postgresql/*/main/conf.d/local.conf)
     ${LOCAL_PSQL} -c "select pg_reload_conf()"`,
 };
 
@@ -65,8 +65,7 @@ const MARIADB: ManualActs = {
       mariadb -e "do sleep($end - unix_timestamp())" 2>>/tmp/refused & sleep 0.1
     done
     wait; mariadb -e "set global max_connections = $limit" && grep -q 'Too many' /tmp/refused`,
-  setMaxConnections: (count) =>
-    `echo max-connections=${count} >>/etc/mysql/mariadb.conf.d/60-cluster.cnf`,
+  sharedFile: "/etc/mysql/mariadb.conf.d/60-cluster.cnf",
   showMaxConnections: `mariadb -Ne "select @@max_connections"`,
   reinstall: `find /var/lib/mysql -mindepth 1 -delete
     mariadb-install-db --user=mysql --skip-test-db --skip-log-bin`,

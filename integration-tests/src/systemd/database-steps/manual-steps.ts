@@ -62,7 +62,7 @@ export const MANUAL_STEPS: Readonly<Record<ManualStep, (scene: Scene) => Promise
     expect(scene.cluster.events.find({ after, type: "resource.failed" })).toEqual([]);
   },
   "changed-parameter": async (scene) => {
-    await changeParameter(scene, actsOf(scene).setMaxConnections(80));
+    await changeParameter(scene, "max_connections=80");
     const primary = await awaitReplication(scene);
     expect(await primary.must(actsOf(scene).showMaxConnections, QUERY_MS)).toBe("80\n");
   },
@@ -88,10 +88,7 @@ export const MANUAL_STEPS: Readonly<Record<ManualStep, (scene: Scene) => Promise
     await switchOver(scene);
   },
   events: async (scene) => {
-    await changeParameter(
-      scene,
-      "echo event-scheduler=ON >>/etc/mysql/mariadb.conf.d/60-cluster.cnf",
-    );
+    await changeParameter(scene, "event-scheduler=ON");
     const primary = await awaitReplication(scene);
     await primary.must(actsOf(scene).useFeature, QUERY_MS);
     await switchOver({
@@ -135,8 +132,9 @@ async function stopOn(scene: Scene, { name }: SystemdMachine): Promise<void> {
   );
 }
 
-async function changeParameter(scene: Scene, command: string): Promise<void> {
-  for (const machine of scene.cluster.machines.values()) await machine.must(command);
+async function changeParameter(scene: Scene, setting: string): Promise<void> {
+  const { sharedFile } = actsOf(scene);
+  await scene.primary.must(`echo ${setting} >>${sharedFile} && quorate file push ${sharedFile}`);
   await doJob(scene, "A parameter that needs a restart");
 }
 

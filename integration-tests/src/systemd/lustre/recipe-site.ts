@@ -5,6 +5,7 @@ import { findDebianProgram } from "@quorate/fixtures/debian-programs";
 import { startIpmiSim } from "@quorate/fixtures/ipmi-sim";
 import { BRIDGE, ip } from "../../testbed/bridge.ts";
 import type { Cleanups } from "../../testbed/cleanups.ts";
+import { machinesOf } from "../../testbed/guide-steps.ts";
 import { makePageReader, sectionsOf } from "../docs-page-runner.ts";
 import { images } from "../machines/images.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
@@ -89,7 +90,8 @@ export async function startRecipeSite(cleanups: Cleanups): Promise<RecipeSite> {
       if (step.kind === "command") await reader.run(step.on, adapted(step.command), step.want);
       if (step.kind === "crash") await cluster.machine(step.node).powerCut();
       if (step.kind === "file")
-        for (const { root } of machines) writeFileSync(join(root, step.path), adapted(step.text));
+        for (const { root } of machinesOf(step, machines))
+          writeFileSync(join(root, step.path), adapted(step.text));
     }
   }
   return { cluster, switchedOff, follow };

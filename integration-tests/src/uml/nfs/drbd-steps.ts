@@ -157,8 +157,8 @@ async function rollingReboot(site: UmlMachines, begin: () => Promise<UmlMachine>
 }
 
 async function editResource({ nodes }: UmlMachines, script: string): Promise<void> {
-  const command = `sed -i '${script}' ${RESOURCE_FILE} && sync && drbdadm adjust nfs`;
-  await Promise.all(nodes.map((node) => node.must(command)));
+  await nodes[0]!.must(`sed -i '${script}' ${RESOURCE_FILE} && quorate file push ${RESOURCE_FILE}`);
+  await Promise.all(nodes.map((node) => node.must("sync && drbdadm adjust nfs")));
 }
 
 async function exhaustMemory({ server }: Scene): Promise<void> {

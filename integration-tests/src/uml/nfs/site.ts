@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { expect } from "vitest";
 import { sectionsOf } from "../../systemd/docs-page-runner.ts";
-import type { GuideStep } from "../../testbed/guide-steps.ts";
+import { type GuideStep, machinesOf } from "../../testbed/guide-steps.ts";
 import { until } from "../../testbed/until.ts";
 import type { UmlMachine } from "../machines/machine.ts";
 import { type UmlMachines, makeUmlMachines } from "../machines/uml-machines.ts";
@@ -37,7 +37,9 @@ export function stepsOf(title: string): readonly GuideStep[] {
 export async function follow(site: UmlMachines, steps: readonly GuideStep[]): Promise<void> {
   for (const step of steps) {
     if (step.kind === "file") {
-      await Promise.all(site.nodes.map((node) => node.write(step.path, step.text)));
+      await Promise.all(
+        machinesOf(step, site.nodes).map((node) => node.write(step.path, step.text)),
+      );
     } else if (step.kind === "command") {
       const machines = step.on === "each" ? site.nodes : [site.machine(step.on)];
       await Promise.all(machines.map((machine) => machine.must(step.command)));
