@@ -11,5 +11,7 @@
         quorate_cluster: web
         quorate_package: quorate_*.deb
         quorate_configuration: "{{ lookup('ansible.builtin.file', 'web.crm') }}"
-        quorate_secrets:
+        quorate_shared_secrets:
           pdu: "{{ pdu_community }}"
+        quorate_shared_files:
+          /etc/motd: { src: motd }

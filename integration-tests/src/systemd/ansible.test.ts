@@ -19,11 +19,15 @@ const MINUTES = 60_000;
 const NODES = ["node1", "node2", "node3"];
 const NEWER = "99.0.0";
 const COMMUNITY = randomBytes(12).toString("hex");
+/** The content of a file that the tests add to the playbook. */
+const PRIVATE = `{ "password":"${randomBytes(12).toString("hex")}"}`;
+const LOCAL_SECRET = randomBytes(12).toString("hex");
 /** A join token is a long word in base58. */
 const TOKEN = /\b[1-9A-HJ-NP-Za-km-z]{70,}\b/;
 /** Prints everything on a machine that the role can change, except the CIB. */
 const STATE = `dpkg-query --show | md5sum
 find /etc/quorate /var/cache/apt /var/lib/apt/lists -type f -not -name '*.bin' -printf '%p %C@\\n'
+find /var/lib/quorate/secrets /etc/motd /etc/shop.json -type f -printf '%p %C@\\n'
 systemctl show --property=Id,MainPID 'quorate-*.service' | sort`;
 
 let rack: PduRack;
@@ -43,6 +47,10 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
     }
     copyFileSync(file, join(control.dir, "files", basename(file)));
     writeFileSync(join(control.dir, "secrets.yml"), `pdu_community: "${COMMUNITY}"\n`);
+    const shop = `/etc/shop.json: { content: '${PRIVATE}', group: daemon, mode: "0640" }`;
+    edit("site.yml", "/etc/motd:", `${shop}\n          /etc/motd:`);
+    const local = `quorate_secrets: { local: "${LOCAL_SECRET}" }`;
+    edit("site.yml", "quorate_shared_secrets:", `${local}\n        quorate_shared_secrets:`);
     mkdirSync(join(control.dir, "host_vars"));
     writeFileSync(join(control.dir, "host_vars", "node3.yml"), "quorate_witness: true\n");
   }, 20 * MINUTES);
@@ -56,6 +64,7 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
     expect(output).toContain(`Would install ${basename(file)}`);
     expect(output).toContain("Would create the cluster web on node1");
     expect(output).toContain("Would add node3 to the cluster of node1");
+    expect(output).toContain("Would share pdu, /etc/shop.json, /etc/motd");
     expect(output).not.toContain(COMMUNITY);
   });
 
@@ -79,20 +88,61 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
     expect(await must("node2", "quorate fence rehearse")).toMatch(/^node1 +reachable/m);
     expect(await must("node2", "quorate status -1")).toMatch(/address\s.*Started/);
     expect(await must("node1", "quorate token list")).toContain("There are no join tokens");
-    expect(await must("node2", "stat -c %a /etc/quorate/secrets/pdu")).toBe("600\n");
+    expect(await must("node2", "stat -c %a /etc/quorate/secrets/local")).toBe("600\n");
+    expect(await must("node3", "cat /var/lib/quorate/secrets/pdu")).toBe(`${COMMUNITY}\n`);
+    const shop = await must("node2", "stat -c '%U:%G %a' /etc/shop.json && cat /etc/shop.json");
+    expect(shop).toBe(`root:daemon 640\n${PRIVATE}`);
+    expect(await must("node2", "cat /etc/motd")).toContain("the cluster web");
+    expect(await must("node1", "cat /var/backups/quorate/etc/motd")).toContain("Debian");
     const journals = await Promise.all(NODES.map((name) => must(name, "journalctl --all")));
     expect.soft(journals[1]).toContain("Invoked with");
     expect.soft(commandLines).toContain("join 10.77.0.1:7421 --token -");
     const key = (await must("node1", "cat /etc/quorate/keys/cluster.key")).trim();
     const seen = [(await run).output, commandLines, ...journals].join("\n").split("\n");
+    const secrets = [COMMUNITY, LOCAL_SECRET, JSON.parse(PRIVATE).password, key];
     const isSecret = (line: string): boolean =>
-      TOKEN.test(line) || line.includes(COMMUNITY) || line.includes(key);
+      TOKEN.test(line) || secrets.some((secret) => line.includes(secret));
     expect(seen.filter(isSecret)).toEqual([]);
     expect(await must("node1", "quorate token --once")).toMatch(TOKEN);
   });
 
   test("the second run changes nothing", async () => {
     expect((await changingNothing(() => succeed())).changed).toBe(0);
+  });
+
+  test("a changed secret and file are reported in check mode, and shared once", async () => {
+    const other = randomBytes(12).toString("hex");
+    edit("site.yml", "pdu: ", `other: "${other}"\n          pdu: `);
+    await must("node2", "echo old | quorate secret set other");
+    edit("files/motd", "Welcome", "Hello");
+    const checked = await changingNothing(() => succeed("--check", "--diff"));
+    expect(checked.changed).toBe(2);
+    expect(checked.output.match(/Would [^"]*/g)).toEqual([
+      "Would set the secret other",
+      "Would push /etc/motd",
+    ]);
+    expect(checked.output + (await succeed("-vvv")).output).not.toContain(other);
+    expect(await must("node2", "cat /var/lib/quorate/secrets/other /etc/motd")).toMatch(
+      new RegExp(`^${other}\\nHello`),
+    );
+    expect((await changingNothing(() => succeed("--check"))).changed).toBe(0);
+  });
+
+  test.each(["node1", "node2"])("a local edit of a shared file on %s stays", async (node) => {
+    await must(node, "echo mine >>/etc/motd");
+    await changingNothing(() => fail(`/etc/motd was changed on ${node}`));
+    await must(node, "quorate file restore /etc/motd");
+  });
+
+  test("a refused file is put back, and a slip in the mode changes nothing", async () => {
+    const sharing = (files: object) => ["-e", JSON.stringify({ quorate_shared_files: files })];
+    const before = await must("node1", "cat /etc/shells");
+    await fail("who can log in", ...sharing({ "/etc/shells": { content: "/bin/sh\n" } }));
+    expect(await must("node1", "cat /etc/shells")).toBe(before);
+    for (const slip of [{ mod: "0600" }, { mode: 0o640 }]) {
+      const files = sharing({ "/etc/shop.json": { content: "x", ...slip } });
+      await changingNothing(() => fail("group and a quoted mode", ...files));
+    }
   });
 
   test("a changed configuration is reported in check mode, and applied once", async () => {
@@ -172,6 +222,7 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
     await succeed();
     const states = { node1: "online", node2: "online", node3: "witness", node4: "online" };
     expect(await nodeStates()).toEqual(states);
+    expect(await must("node4", "cat /etc/shop.json")).toBe(PRIVATE);
     expect((await changingNothing(() => succeed())).changed).toBe(0);
     expect(rack.switched).toEqual([]);
   });

@@ -11,6 +11,8 @@ quorate_allow_restart: false
 quorate_exact: false
 quorate_force: false
 quorate_secrets: {}
+quorate_shared_secrets: {}
+quorate_shared_files: {}
 quorate_allow_downgrade: false
 quorate_health_timeout: 5min
 

@@ -33,6 +33,10 @@
   loop_control: { loop_var: quorate_target }
   when: quorate_target not in quorate_members + [quorate_contact]
 
+- name: Share secrets and files
+  ansible.builtin.include_tasks: share.yml
+  when: quorate_shared_secrets | length + quorate_shared_files | length > 0
+
 - name: Configure the cluster
   ansible.builtin.include_tasks: configure.yml
   when: quorate_configuration | trim | length > 0

@@ -18,6 +18,28 @@
   vars:
     quorate_files: "{{ query('ansible.builtin.fileglob', quorate_package) }}"
 
+- name: Check the shared secrets and files
+  ansible.builtin.assert:
+    that:
+      - quorate_shared_secrets is mapping
+      - quorate_shared_secrets | reject('match', '[A-Za-z0-9][A-Za-z0-9_.-]*$') | list | length == 0
+      - quorate_shared_secrets.values() | select('in', ['', none]) | list | length == 0
+      - quorate_shared_files is mapping
+      - quorate_shared_files | reject('match', '/.*[^/]$') | list | length == 0
+      - quorate_shared_files.values() | reject('mapping') | list | length == 0
+      # A misspelled `mode` would make a private file readable
+      - >-
+        quorate_shared_files.values() | map('list') | flatten
+        | difference(['src', 'content', 'owner', 'group', 'mode']) | length == 0
+      # YAML reads an unquoted 0640 as 416, which a template passes on as the mode 0416
+      - >-
+        quorate_shared_files.values() | selectattr('mode', 'defined')
+        | rejectattr('mode', 'string') | list | length == 0
+    fail_msg: >-
+      Expected file names with values in quorate_shared_secrets, and absolute paths in
+      quorate_shared_files, each with src or content, and optionally owner, group and a quoted mode.
+    quiet: true
+
 - name: Look for the node's configuration file
   ansible.builtin.stat: { path: /etc/quorate/quorate.yaml, get_checksum: false, get_mime: false }
   register: quorate_config_file
