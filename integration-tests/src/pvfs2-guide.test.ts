@@ -96,7 +96,8 @@ async function follow(step: GuideStep): Promise<void> {
 async function runAndMatch(node: string, command: string, want: string): Promise<void> {
   const limitMs = performance.now() + STEP_TIMEOUT_MS;
   for (;;) {
-    const { code, stdout, stderr } = await cluster.machine(node).run(command);
+    // Keeps the lines in the order in which a terminal shows them
+    const { code, stdout, stderr } = await cluster.machine(node).run(`exec 2>&1\n${command}`);
     const printed = `${stdout}${stderr}`;
     if (code === 0 && isAsShown(printed, want)) return;
     const isRepeated = IS_WATCHED.test(command) || NOT_YET.has(code);
