@@ -49,7 +49,7 @@ export function editSecrets(world: World, prng: Prng, lastsMs: number): void {
     if (world.queue.nowMs >= untilMs) {
       // A machine may be added or replaced after the faults too
       provideSecrets(world);
-      return void world.queue.after(PROVISIONING_MS, act);
+      return world.queue.after(PROVISIONING_MS, act);
     }
     world.queue.after(200 + prng.below(3_000), act);
     const all = [...world.nodes.values()];
