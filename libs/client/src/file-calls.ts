@@ -42,12 +42,16 @@ export interface FileCalls {
     readonly node?: NodeName;
     readonly force?: boolean;
     readonly makesDirectory?: boolean;
+    readonly dryRun?: boolean;
     readonly by: string;
   }): Promise<FileShared & { readonly node: NodeName }>;
   /** Shares the given content if the shared version equals `expected` (0 for a new file). */
   shareFile(request: {
     readonly file: FileCopy;
     readonly expected: number;
+    /** Refuses an owner, group or directory that cannot work on the node that is asked. */
+    readonly mustBeWritable?: boolean;
+    readonly dryRun?: boolean;
     readonly by: string;
   }): Promise<FileShared>;
   /** Waits until each running node has written or compared its copies, unless `withoutNodes`. */
@@ -76,11 +80,11 @@ export function fileCalls(client: FileServiceClient, limits: CallLimits): FileCa
   // These calls wait for the disks of other nodes, and the server bounds that wait
   const limitMs = analysisLimitMs(limits);
   return {
-    pushFile: ({ node = "", force = false, makesDirectory = false, ...request }) =>
-      unaryCall(client, "pushFile", { ...request, node, force, makesDirectory }, limitMs),
-    shareFile(request) {
+    pushFile: ({ node = "", force = false, makesDirectory = false, dryRun = false, ...request }) =>
+      unaryCall(client, "pushFile", { ...request, node, force, makesDirectory, dryRun }, limitMs),
+    shareFile({ mustBeWritable = false, dryRun = false, ...request }) {
       const file = { ...request.file, content: Buffer.from(request.file.content) };
-      return unaryCall(client, "shareFile", { ...request, file }, limitMs);
+      return unaryCall(client, "shareFile", { ...request, file, mustBeWritable, dryRun }, limitMs);
     },
     async listFiles({ paths = [], withoutNodes = false } = {}) {
       const { files } = await unaryCall(client, "listFiles", { paths, withoutNodes }, limitMs);

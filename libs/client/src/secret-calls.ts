@@ -12,7 +12,15 @@ export interface SecretCalls {
     readonly value: string;
     readonly by: string;
     readonly mustBeNew?: boolean;
-  }): Promise<SecretInfo & { readonly differentLocalOn: readonly NodeName[] }>;
+  }): Promise<
+    SecretInfo & { readonly differentLocalOn: readonly NodeName[]; readonly isChanged: boolean }
+  >;
+  /** Performs the refusals of `setSecret`, and returns whether it would store a new version. */
+  wouldSetSecret(request: {
+    readonly name: string;
+    readonly value: string;
+    readonly by: string;
+  }): Promise<boolean>;
   listSecrets(): Promise<readonly SecretInfo[]>;
   /** Without `force`, refuses while a fence device or resource uses the secret. */
   removeSecret(request: {
@@ -48,8 +56,13 @@ export function secretCalls(client: SecretServiceClient, limits: CallLimits): Se
   const changeMs = 2 * limits.change;
   return {
     async setSecret({ mustBeNew = false, ...secret }) {
-      const answer = await unaryCall(client, "setSecret", { ...secret, mustBeNew }, changeMs);
-      return { ...answer.secret!, differentLocalOn: answer.differentLocalOn };
+      const request = { ...secret, mustBeNew, dryRun: false };
+      const { secret: info, ...outcome } = await unaryCall(client, "setSecret", request, changeMs);
+      return { ...info!, ...outcome };
+    },
+    async wouldSetSecret(secret) {
+      const request = { ...secret, mustBeNew: false, dryRun: true };
+      return (await unaryCall(client, "setSecret", request, changeMs)).isChanged;
     },
     listSecrets: async () => (await unaryCall(client, "listSecrets", {}, limits.change)).secrets,
     removeSecret: ({ force = false, ...request }) =>

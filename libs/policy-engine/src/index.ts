@@ -109,7 +109,12 @@ export { type Comparison, type FileRecord, NO_FILE } from "./shared-files/file-d
 export { sharedFileWarnings } from "./explain/file-readiness.ts";
 export { fileReportOf } from "./shared-files/file-reports.ts";
 export type { FileRecords, OnResult } from "./shared-files/file-writer.ts";
-export { contentRefusal, pathRefusal, protectedPaths } from "./shared-files/refusals.ts";
+export {
+  FILE_BYTES_MAX,
+  contentRefusal,
+  pathRefusal,
+  protectedPaths,
+} from "./shared-files/refusals.ts";
 export type { SharedFile, StoredFile } from "./shared-files/stored-file.ts";
 export {
   formatStoredFile,

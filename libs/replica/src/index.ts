@@ -207,3 +207,4 @@ export {
   wasFoundActive,
 } from "./state/missing-providers.ts";
 export { isUnusedInBoot } from "./state/used-copies.ts";
+export { sharedItemError } from "./apply/apply-shared-items.ts";

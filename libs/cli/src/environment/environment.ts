@@ -50,6 +50,8 @@ export interface CliEnvironment {
   replaceFile(path: string, content: string, options?: ReplaceOptions): Promise<void>;
   /** Like `readFile`, for standard input. */
   readInput(format?: TextFormat): Promise<string>;
+  /** Reads standard input as it is. Rejects with BadInput if it is longer than `bytesMax`. */
+  readInputBytes(bytesMax: number): Promise<Uint8Array>;
   /** Prompts on the terminal. Returns null if there is no terminal or no answer. */
   askLine?(question: string): Promise<string | null>;
   /** Prompts without echo, and returns null if cancelled. Absent without a terminal. */
@@ -101,6 +103,8 @@ export function processEnvironment(): CliEnvironment {
     writeFile: (path, content) => writeFile(path, content, { mode: 0o600 }),
     replaceFile,
     readInput: async (format) => (await import("./read-text.ts")).readText(process.stdin, format),
+    readInputBytes: async (bytesMax) =>
+      (await import("@quorate/runtime/input")).readBytes(process.stdin, bytesMax),
     askLine,
     ...(process.stdin.isTTY === true && { askHidden }),
     openTypedLines,

@@ -14,7 +14,7 @@ export function applySharedItem(
   item: SharedItem,
 ): Applied {
   const { name, text, by, atMs } = command;
-  const error = errorOf(replica, command, item);
+  const error = sharedItemError(replica, command, item);
   const before = replica.documents.get(name)?.text ?? "";
   if (error !== null || before === text) return { events: [], error };
   if (text === "") replica.documents.delete(name);
@@ -25,9 +25,10 @@ export function applySharedItem(
   return { events: [draft("cluster.document-changed", "info", atMs, message, about)], error };
 }
 
-function errorOf(
-  { documents }: Replica,
-  { name, expected, text }: ChangeDocument,
+/** Returns why the replica would refuse this change, or null. */
+export function sharedItemError(
+  { documents }: Pick<Replica, "documents">,
+  { name, expected, text }: Pick<ChangeDocument, "name" | "expected" | "text">,
   item: SharedItem,
 ): Applied["error"] {
   const { kind } = item;

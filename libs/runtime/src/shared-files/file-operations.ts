@@ -54,6 +54,8 @@ export interface FileOperations {
     readonly others: readonly string[];
   };
   read(path: string): FoundFile | null;
+  /** Changes nothing, and fails if the file could not be written. */
+  check(file: WantedFile): Pick<FoundFile, "reliesOnDirectory">;
   /** Returns two fingerprints, and removes the temporary files that a crash has left. */
   compare(file: WantedFile): { readonly wanted: string; readonly found: string | null };
   /** Returns false, and leaves the file as it is, unless it has the fingerprint `found`. */
@@ -101,6 +103,26 @@ export const FILE_OPERATIONS: FileOperations = {
       flaw,
       reliesOnDirectory: reliesOn(around, copy),
     };
+  },
+
+  check(file) {
+    const wanted = wantedCopy(file);
+    const requireFit = (directory: Directory): true => {
+      const flaw = ownerFlaw(directory, wanted, (name) => `use --owner ${name} and its --group`);
+      if (flaw !== "") throw new FileFailure(flaw);
+      return true;
+    };
+    const parent = dirname(file.path);
+    const around = inDirectory({ path: parent, create: false }, (directory) => {
+      refuseLink(directory, file.path);
+      readCopy(directory.entry(basename(file.path)));
+      requireFit(directory);
+      return lstatSync(directory.entry("."));
+    });
+    if (around !== null) return { reliesOnDirectory: reliesOn(around, wanted) };
+    if (file.makesDirectory && inDirectory({ path: dirname(parent), create: false }, requireFit))
+      return { reliesOnDirectory: false };
+    throw missingDirectory(file);
   },
 
   compare(file) {
@@ -206,11 +228,15 @@ function requireOwner(directory: Directory, copy: Copy): void {
 }
 
 /** An account cannot give a file to another one, or to a group that it is not in. */
-function ownerFlaw({ account, entry }: Directory, { uid, gid }: Copy): string {
+function ownerFlaw(
+  { account, entry }: Directory,
+  { uid, gid }: Copy,
+  advice = (name: string): string => `chown ${name}: FILE`,
+): string {
   if (account === null) return "";
   const { name } = account;
   const flaw = (need: string): string =>
-    `${name} can change its directory, and so must ${need} (chown ${name}: FILE)`;
+    `${name} can change its directory, and so must ${need} (${advice(name)})`;
   if (account.id !== uid) return flaw("own it");
   const directory = lstatSync(entry("."));
   const isInherited = (directory.mode & SETGID) !== 0 && directory.gid === gid;

@@ -3,6 +3,7 @@ import { SESSIONS_DOCUMENT, USERS_DOCUMENT, parseLogins, parseUsers } from "@quo
 import {
   CONSOLES_DOCUMENT,
   SINKS_DOCUMENT,
+  type SharedItem,
   parseConsoleUrls,
   parseNetwork,
   parseSharedSinks,
@@ -12,8 +13,9 @@ import { ACCEPTED_DOCUMENT, parseAcceptances } from "@quorate/health";
 import { SILENCES_DOCUMENT, inForce, parseSilences } from "@quorate/notifier";
 import type { Engine } from "@quorate/policy-engine";
 import { STORAGE_DOCUMENT, parseStorageRecords } from "@quorate/pvfs2";
+import { sharedItemError } from "@quorate/replica";
 import type { Clock } from "@quorate/runtime";
-import type { Requests } from "./submit-to-log.ts";
+import { type Requests, refusalError } from "./submit-to-log.ts";
 
 export interface DocumentWriterParts {
   readonly engine: Pick<Engine, "replica">;
@@ -51,6 +53,16 @@ export async function submitDocument(
     requestId,
     ...(changes === "" ? {} : { changes }),
   }));
+}
+
+/** For a dry run: throws the error with which the log would refuse a shared file or secret. */
+export function requireAcceptable(
+  { engine }: Pick<DocumentWriterParts, "engine">,
+  change: DocumentChange,
+  item: SharedItem,
+): void {
+  const error = sharedItemError(engine.replica, change, item);
+  if (error !== null) throw refusalError(error);
 }
 
 function entriesOf(document: string, text: string | null, nowMs: number): Entries {

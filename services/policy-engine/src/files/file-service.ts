@@ -20,11 +20,11 @@ import {
   type LocalFileAnswerProto,
 } from "@quorate/wire";
 import type { NodeQueries } from "../bus/node-queries.ts";
-import { submitDocument } from "../calls/document-changes.ts";
+import { requireAcceptable, submitDocument } from "../calls/document-changes.ts";
 import { type SharingParts, requirePrivateBus, requireSharing } from "../calls/require-sharing.ts";
 import type { Requests } from "../calls/submit-to-log.ts";
 import { CHECK_TIMEOUT_MS } from "./file-answers.ts";
-import type { LocalFiles } from "./local-files.ts";
+import { type LocalFiles, RELIES_ON_DIRECTORY } from "./local-files.ts";
 
 export interface FileServiceParts extends SharingParts {
   readonly engine: SharingParts["engine"] & Pick<Engine, "report">;
@@ -67,7 +67,7 @@ export function createFileService(parts: FileServiceParts): {
 
 async function push(
   parts: FileServiceParts,
-  { path, force, by, ...request }: Request<"pushFile">,
+  { path, force, by, dryRun, ...request }: Request<"pushFile">,
 ): Promise<Shared & { readonly node: NodeName }> {
   requirePrivateBus(parts, "file");
   const node = request.node || parts.config.node;
@@ -82,37 +82,55 @@ async function push(
     throw new QuorateError("QUORATE_UNSAFE", message);
   }
   const makesDirectory = request.makesDirectory || present?.makesDirectory === true;
-  if (makesDirectory && reliesOnDirectory) {
-    const why = "only its directory protects it, and a node would create that with mode 0755";
-    throw refusal(path, `${why}. Run: chmod go= ${path}`);
-  }
+  if (makesDirectory && reliesOnDirectory)
+    throw refusal(path, `${RELIES_ON_DIRECTORY}. Run: chmod go= ${path}`);
   const expected = present?.version ?? 0;
-  return { ...(await commit(parts, { ...file, makesDirectory }, expected, by)), node };
+  return { ...(await commit(parts, { ...file, makesDirectory }, { expected, by, dryRun })), node };
 }
 
 async function share(
   parts: FileServiceParts,
-  { file, expected, by }: Request<"shareFile">,
+  { file, mustBeWritable, ...change }: Request<"shareFile">,
 ): Promise<Shared> {
   requirePrivateBus(parts, "file");
   if (!file) throw new QuorateError("QUORATE_USAGE", "the request has no file");
   const real = await parts.files.locate(file.path);
   if (!real.ok) throw refusal(file.path, real.error);
-  return commit(parts, file, expected, by);
+  if (mustBeWritable) await requireWritable(parts, file);
+  return commit(parts, file, change);
+}
+
+/** Asks one node, as a push does: this one, unless it is a witness. */
+async function requireWritable(parts: FileServiceParts, file: FileCopyProto): Promise<void> {
+  const writers = writersOf(parts);
+  const node = [parts.config.node, ...writers].find(
+    (one) => writers.includes(one) && isReachable(parts, one),
+  );
+  const query = { $case: "fileCheck", value: { ...file, content: Buffer.alloc(0) } } as const;
+  const answer =
+    node === undefined ? null : await parts.queries.ask(node, query, ANSWER_TIMEOUT_MS);
+  if (answer?.$case !== "fileCheck")
+    throw new QuorateError("QUORATE_TIMEOUT", "no node has checked the file: see `quorate status`");
+  if (answer.value !== "") throw refusal(file.path, `on ${node}, ${answer.value}`);
 }
 
 async function commit(
   parts: FileServiceParts,
   copy: FileCopyProto,
-  expected: number,
-  by: string,
+  { expected, by, dryRun }: Pick<Request<"shareFile">, "expected" | "by" | "dryRun">,
 ): Promise<Shared> {
   const { path } = copy;
   const pushed = { ...copy, content: Buffer.from(copy.content).toString("base64") };
   const why = contentRefusal(pushed);
   if (why !== null) throw refusal(path, why);
   const present = (await latestFiles(parts)).get(path);
-  await store(parts, { path, expected, by }, withPush(present, pushed, randomUUID()));
+  const next = withPush(present, pushed, randomUUID());
+  if (dryRun) {
+    const change = { name: fileDocument(path), expected, by, text: formatStoredFile(next) };
+    requireAcceptable(parts, change, { kind: "file", name: path });
+    return { version: expected, isChanged: !present || formatStoredFile(present) !== change.text };
+  }
+  await store(parts, { path, expected, by }, next);
   const version = sharedFiles(parts.engine.replica).get(path)?.version ?? 0;
   return { version, isChanged: version !== expected };
 }

@@ -17,6 +17,9 @@ export interface LocalFilesParts {
   readonly ownPaths: () => readonly string[];
 }
 
+export const RELIES_ON_DIRECTORY =
+  "only its directory protects it, and a node would create that with mode 0755";
+
 export class LocalFiles {
   readonly #parts: LocalFilesParts;
   readonly #access = new FileAccess();
@@ -42,6 +45,16 @@ export class LocalFiles {
   async read(path: string): Promise<Result<FoundFile | null, string>> {
     const real = await this.locate(path);
     return real.ok ? this.#access.perform(path, "read", real.value) : real;
+  }
+
+  /** Returns why the file could not be written here, or null. */
+  async whyUnwritable(file: WantedFile): Promise<string | null> {
+    const wanted = await this.#admit(file);
+    if (!wanted.ok) return wanted.error;
+    const result = await this.#access.perform(file.path, "check", wanted.value);
+    if (!result.ok) return result.error;
+    const isExposed = file.makesDirectory && result.value.reliesOnDirectory;
+    return isExposed ? `${RELIES_ON_DIRECTORY}. Use --mode 0600` : null;
   }
 
   async compare(file: WantedFile): Promise<Result<Comparison, string>> {

@@ -23,7 +23,7 @@ import {
   type SetSecretResponseProto,
 } from "@quorate/wire";
 import type { NodeQueries } from "../bus/node-queries.ts";
-import { submitDocument } from "../calls/document-changes.ts";
+import { requireAcceptable, submitDocument } from "../calls/document-changes.ts";
 import { type SharingParts, requirePrivateBus, requireSharing } from "../calls/require-sharing.ts";
 import type { Requests } from "../calls/submit-to-log.ts";
 import {
@@ -59,20 +59,37 @@ export function createSecretService(parts: SecretServiceParts): RpcService {
   }
 
   async function set(request: SetSecretRequestProto): Promise<SetSecretResponseProto> {
-    const { name, value, by, mustBeNew } = request;
+    const { name, value, by, mustBeNew, dryRun } = request;
     const before = await latest(name);
     requirePrivateBus(parts, "secret");
     refuseUsage(secretValueProblem(value));
     if (mustBeNew && before !== undefined)
       throw new QuorateError("QUORATE_EXISTS", `the secret ${name} exists already`);
-    // Even an unchanged value gets a new version, which replaces a copy that a node has kept
+    if (before?.value === value) {
+      const answers = await awaitCopies(name, before);
+      const needing = nodesWhere(answers, (one) => needsNewVersion(one, name, before));
+      if (needing.length === 0) return { ...outcomeOf(name, before, answers), isChanged: false };
+    }
     const secret = { value, by, atMs: clock.wallMs() };
-    const change = { name: secretDocument(name), expected: before?.version ?? 0, by };
-    await submitDocument(parts, { ...change, text: secretText(secret) });
+    const text = secretText(secret);
+    const change = { name: secretDocument(name), expected: before?.version ?? 0, by, text };
+    if (dryRun) {
+      requireAcceptable(parts, change, { kind: "secret", name });
+      return { secret: null, differentLocalOn: [], isChanged: true };
+    }
+    await submitDocument(parts, change);
     const version = replica.documents.get(change.name)?.version ?? replica.applied;
     const answers = await awaitCopies(name, { version });
+    return { ...outcomeOf(name, { ...secret, version }, answers), isChanged: true };
+  }
+
+  function outcomeOf(
+    name: string,
+    secret: SharedSecret,
+    answers: SecretAnswers,
+  ): Omit<SetSecretResponseProto, "isChanged"> {
     return {
-      secret: infoOf(name, { ...secret, version }, secretUsers(replica.cib.root), answers),
+      secret: infoOf(name, secret, secretUsers(replica.cib.root), answers),
       differentLocalOn: nodesWhere(answers, (one) => one?.local === "different"),
     };
   }
@@ -137,6 +154,12 @@ export function createSecretService(parts: SecretServiceParts): RpcService {
     exportSecrets: rpcHandler(exportAll, log),
   };
   return { definition: SecretServiceService, implementation };
+}
+
+/** A new version replaces a copy from before a recovery, but cannot repair a write that fails. */
+function needsNewVersion(one: NodeSecrets | null, name: string, secret: SharedSecret): boolean {
+  if (one === null || hasSecret(one, name, secret)) return false;
+  return one.failure === null || one.kept.includes(name);
 }
 
 function infoOf(

@@ -126,6 +126,8 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
         return { $case, value: await localServices.listOperations(value) };
       if ($case === "fileStates") return { $case, value: await fileStates(ofFiles(), value.paths) };
       if ($case === "localFile") return { $case, value: await localFile(ofFiles(), value) };
+      if ($case === "fileCheck")
+        return { $case, value: (await files.local.whyUnwritable({ ...value, content: "" })) ?? "" };
       if ($case === "dcWork") return { $case, value: dcWorkToProto(engine.dcWork) };
       if ($case === "replication") return { $case, value: JSON.stringify(await readCopies()) };
       if ($case === "secrets") {

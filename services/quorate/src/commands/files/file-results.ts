@@ -8,20 +8,30 @@ const NAMES = new Intl.ListFormat("en-GB");
  * Prints which nodes have a file that has just been shared, and returns the exit code: a failure
  * if a running node lacks it. `source` is the node from which the file was read.
  */
-export function printSpread(cli: Cli, file: ListedFile, source: string | null = null): number {
+export function printSpread(
+  cli: Cli,
+  file: ListedFile,
+  {
+    source,
+    isChanged = true,
+  }: { readonly source?: string | undefined; readonly isChanged?: boolean } = {},
+): number {
   const { path, nodes } = file;
   const named = (state: NodeFileState["state"]): readonly string[] =>
     nodes.filter((one) => one.state === state).map(({ node }) => node);
   const written = named("current").filter((node) => node !== source);
   const offline = named("offline");
   const later = offline.length === 1 ? "gets it when it returns" : "get it when they return";
+  const news = written.length === 0 ? "shared" : `written on ${NAMES.format(written)}`;
   const parts = [
-    written.length === 0 ? "shared" : `written on ${NAMES.format(written)}`,
+    isChanged ? news : "unchanged",
     ...(offline.length === 0 ? [] : [`${NAMES.format(offline)} ${later}`]),
   ];
   cli.printLine(`${path}: ${parts.join("; ")}`);
   const problems = problemLines(file);
-  for (const line of [...keptLines(file), ...problems]) cli.printLine(`  ${line}`);
+  // The copies that an earlier push has kept are no news
+  const kept = isChanged ? keptLines(file) : [];
+  for (const line of [...kept, ...problems]) cli.printLine(`  ${line}`);
   return problems.length === 0 ? EXIT.ok : EXIT.error;
 }
 

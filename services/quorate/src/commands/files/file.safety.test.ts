@@ -14,6 +14,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import type { FileCopy } from "@quorate/client";
 import {
   type CommandResult,
@@ -21,7 +22,10 @@ import {
   type RoleCluster,
   startRoleCluster,
 } from "@quorate/fixtures/access-control-cluster";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
+import { readBytes } from "@quorate/runtime/input";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
+import { runCli } from "../../run-cli.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -60,6 +64,114 @@ async function shared(content: string, more: Partial<FileCopy> = {}) {
   await share(content, more);
   return state();
 }
+
+/** Runs `file push PATH --stdin` as a remote administrator. */
+async function pipe(content: string | Buffer, ...args: string[]): Promise<CommandResult> {
+  let output = "";
+  const write = (part: string): void => void (output += part);
+  const environment = fakeCliEnvironment({
+    env: { QUORATE_SOCKET: join(cluster.nodeFolder, "policy-engine.sock") },
+    write,
+    writeError: write,
+    connect: async () => ({ ...cluster.client("administrator"), close: () => {} }),
+    readInputBytes: (bytesMax) => readBytes(Readable.from([Buffer.from(content)]), bytesMax),
+  });
+  const code = await runCli(["file", "push", path, "--stdin", ...args], environment, "0.0.0");
+  return { code, text: output };
+}
+
+const OURS = ["--owner", owner!, "--group", group!];
+
+test("--stdin writes any bytes, keeps the old file, and then the owner and mode", async () => {
+  writeFileSync(path, "stock");
+  const bytes = Buffer.alloc(512 * 1_024, "\xff\0\r\n", "latin1");
+  expect((await pipe(bytes, ...OURS, "--mode", "600")).text).toContain("n1 has kept its old file");
+  expect(readFileSync(path).equals(bytes)).toBe(true);
+  expect(readFileSync((await state()).kept, "utf8")).toBe("stock");
+  expect(await pipe(FIRST)).toMatchObject({ code: 0 });
+  expect([text(), statSync(path).mode & 0o7777]).toEqual([FIRST, 0o600]);
+  expect(await pipe(FIRST)).toEqual({ code: 0, text: `${path}: unchanged\n` });
+  expect([(await pipe("", "--force")).code, text()]).toEqual([0, ""]);
+});
+
+test.runIf(owner === "root")("--stdin defaults to root, also where that cannot work", async () => {
+  await pipe(FIRST);
+  expect(await root().listFiles()).toMatchObject([{ owner: "root", group: "root", mode: 0o644 }]);
+  execFileSync("chown", ["daemon:", folder]);
+  const refused = await pipe(EDITED);
+  expect(refused).toMatchObject({ code: 107, text: expect.stringContaining("--owner daemon") });
+  expect(String((await root().readFile({ path })).file?.content)).toBe(FIRST);
+});
+
+test("--stdin leaves a local edit alone, and a dry run says so", async () => {
+  await shared(FIRST);
+  writeFileSync(path, EDITED);
+  expect((await pipe(FIRST, "--dry-run")).code).toBe(1);
+  expect((await pipe("next", "--dry-run")).text).toContain("n1 would keep its local change");
+  expect([(await pipe("next")).code, text()]).toEqual([1, EDITED]);
+});
+
+test("--stdin --mkdir creates the directory", async () => {
+  path = join(folder, "new", "x");
+  expect([(await pipe(FIRST, ...OURS, "--mkdir")).code, text()]).toEqual([0, FIRST]);
+});
+
+test.each([
+  { why: "octal digits", code: 64, args: ["--mode", "0648"] },
+  { why: "octal digits", code: 64, args: ["--mode", "u=rw"] },
+  { why: "only one path", code: 64, args: ["other"] },
+  { why: "--node", code: 64, args: ["--node", "n1"] },
+  { why: "is empty", code: 65, content: "" },
+  { why: "512 KiB", code: 65, content: "x".repeat(512 * 1_024 + 1) },
+  { why: "setuid", args: ["--mode", "4755"] },
+  { why: "no user nosuch", args: ["--owner", "nosuch"] },
+  { why: "no group nosuch", args: ["--group", "nosuch"] },
+  { why: "does not exist", make: () => (path = join(folder, "a", "x")) },
+  { why: "does not exist", make: () => (path = join(folder, "a", "b", "x")), args: ["--mkdir"] },
+  { why: "only its directory", make: () => chmodSync(folder, 0o700), args: ["--mkdir"] },
+  { why: "several accounts", make: () => chmodSync(folder, 0o775) },
+  { why: "symbolic link", make: () => symlinkSync("other", path) },
+  { why: "not a regular file", make: () => mkdirSync(path) },
+  { why: "Quorate's own files", make: () => (path = join(cluster.nodeFolder, "data", "x")) },
+])("--stdin is refused, also in a dry run: $why", async (one) => {
+  const { why, code = 107, args = [], content = FIRST, make } = one;
+  make?.();
+  for (const more of [["--dry-run"], []]) {
+    const result = await pipe(content, ...OURS, ...args, ...more);
+    expect([result.code, result.text.replace(/\s+/g, " ")]).toEqual([
+      code,
+      expect.stringContaining(why),
+    ]);
+  }
+  expect(await root().listFiles()).toEqual([]);
+});
+
+test("--mode is not ignored without --stdin", async () => {
+  writeFileSync(path, FIRST);
+  expect((await push(path, "--mode", "0600")).text).toContain("--mode needs --stdin");
+});
+
+test("a dry run says whether a push would change the shared file, and stores nothing", async () => {
+  const DRY = ["--dry-run", "--output-as", "json"];
+  const changed = ({ text: json }: CommandResult): unknown => JSON.parse(json).changed;
+  expect(changed(await pipe(FIRST, ...OURS, ...DRY))).toBe(true);
+  expect(readdirSync(folder)).toEqual([]);
+  writeFileSync(path, FIRST);
+  expect(changed(await push(path, ...DRY))).toBe(true);
+  expect(await root().listFiles()).toEqual([]);
+  await push(path);
+  const before = await root().readFile({ path });
+  const runs = [
+    await push(path, ...DRY),
+    await pipe(FIRST, ...DRY),
+    await pipe(EDITED, ...DRY),
+    await pipe(FIRST, "--mode", "0400", ...DRY),
+  ];
+  expect(runs.map(changed)).toEqual([false, false, true, true]);
+  const stale = { file: before.file!, expected: 0, dryRun: true, by: "test" };
+  await expect(root().shareFile(stale)).rejects.toMatchObject({ code: "QUORATE_CIB_STALE" });
+  expect(await root().readFile({ path })).toEqual(before);
+});
 
 test("a given content is written with its mode, and so is the next version", async () => {
   expect(await shared(FIRST)).toEqual({ node: "n1", state: "current", detail: "", kept: "" });

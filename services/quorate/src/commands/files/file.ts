@@ -12,26 +12,16 @@ import type { ListedFile } from "@quorate/client";
 import type { Command } from "commander";
 import { alignColumns } from "../../output/align-columns.ts";
 import { diffFiles } from "./file-diff.ts";
+import { addPushCommand } from "./file-push.ts";
 import { fileJson, modeText, printSpread, problemLines } from "./file-results.ts";
 
 interface NodeOption {
   readonly node?: string;
 }
 
-interface PushOptions extends NodeOption {
-  readonly force?: true;
-  readonly mkdir?: true;
-}
-
 export function addFileCommands(program: Command, cli: Cli): void {
   const file = program.command("file").description("share configuration files between the nodes");
-  const pushing = file
-    .command("push <path...>")
-    .description("write files on all nodes as this node has them")
-    .option("--node <name>", "take them from this node")
-    .option("--mkdir", "let the nodes create the directory, if only that is missing")
-    .option("--force", "even over a shared version that the node has never had");
-  addChangeAction(cli, pushing, push);
+  addPushCommand(file, cli);
   const listing = file
     .command("list [path...]")
     .description("list the shared files, and the nodes that lack them");
@@ -52,32 +42,6 @@ export function addFileCommands(program: Command, cli: Cli): void {
     .command("forget <path>")
     .description("stop sharing a file; every node keeps its copy");
   addChangeAction(cli, forgetting, forget);
-}
-
-async function push(cli: Cli, given: readonly string[], options: PushOptions): Promise<number> {
-  const { node, force = false, mkdir: makesDirectory = false } = options;
-  if (node === undefined && !(await cli.address()).startsWith("unix:")) {
-    const message = "a push reads the file on a node, not on this machine: name it with --node";
-    throw new CommandFailure(EXIT.usage, message);
-  }
-  const client = await cli.client();
-  const request = { force, makesDirectory, by: cli.environment.user, ...(node && { node }) };
-  const files: Record<string, unknown>[] = [];
-  let exit: number = EXIT.ok;
-  for (const path of absolute(cli, given)) {
-    const { isChanged, node: source } = await client.pushFile({ ...request, path });
-    for (const file of await client.listFiles({ paths: [path] })) {
-      exit = printSpread(cli, isChanged ? file : withoutKept(file), source) || exit;
-      files.push({ ...fileJson(file), changed: isChanged });
-    }
-    cli.note({ files });
-  }
-  return exit;
-}
-
-/** The copies that an earlier push has kept are no news. */
-function withoutKept(file: ListedFile): ListedFile {
-  return { ...file, nodes: file.nodes.map((one) => ({ ...one, kept: "" })) };
 }
 
 async function list(cli: Cli, given: readonly string[], options: OutputOption): Promise<number> {

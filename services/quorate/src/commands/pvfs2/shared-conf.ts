@@ -3,6 +3,7 @@ import { type Cli, CommandFailure, EXIT, writeWarnings } from "@quorate/cli";
 import type { FileCopy, ListedFile } from "@quorate/client";
 import { isQuorateError } from "@quorate/core";
 import { printSpread, problemLines } from "../files/file-results.ts";
+import { NEW_FILE, readShared } from "../files/read-shared.ts";
 
 export interface SharedConf {
   readonly file: FileCopy;
@@ -15,17 +16,12 @@ const ENCODING = "latin1";
 const MIXED_TEXTS =
   "if servers have started with an old file, restart them all: FUSE clients cannot mount while " +
   "servers have read different files";
-const NEW_FILE = { owner: "root", group: "root", mode: 0o644, makesDirectory: true };
+const NEW_CONF = { ...NEW_FILE, makesDirectory: true };
 
 /** Returns null if the path is not shared. */
 export async function readSharedConf(cli: Cli, path: string): Promise<SharedConf | null> {
-  try {
-    const { file, version } = await (await cli.client()).readFile({ path });
-    return file && { file, version, text: Buffer.from(file.content).toString(ENCODING) };
-  } catch (error) {
-    if (isQuorateError(error) && error.code === "QUORATE_NOT_FOUND") return null;
-    throw error;
-  }
+  const shared = await readShared(cli, path);
+  return shared && { ...shared, text: Buffer.from(shared.file.content).toString(ENCODING) };
 }
 
 /** Shares this node's file, with its owner and mode. */
@@ -43,7 +39,7 @@ export async function shareConf(
   previous: SharedConf | null,
 ): Promise<SharedConf> {
   if (text === previous?.text) return previous;
-  const file = { ...(previous?.file ?? NEW_FILE), path, content: Buffer.from(text, ENCODING) };
+  const file = { ...(previous?.file ?? NEW_CONF), path, content: Buffer.from(text, ENCODING) };
   const request = { file, expected: previous?.version ?? 0, by: cli.environment.user };
   const { version } = await (await cli.client()).shareFile(request).catch((error: unknown) => {
     if (!isQuorateError(error) || error.code !== "QUORATE_CIB_STALE") throw error;

@@ -61,6 +61,35 @@ test.each(["", "\n", "\r\n", "\n\n"])("a value that ends with %j reaches the cop
   expect(modes).toEqual([0o600, 0o700]);
 });
 
+async function changes(value: string, ...args: string[]): Promise<boolean> {
+  const line = ["secret", "set", "pdu", "--output-as", "json", ...args];
+  return JSON.parse((await run(line, { readInput: async () => value })).text).changed;
+}
+
+test("neither a dry run nor the same value makes a new version", async () => {
+  expect([await changes(VALUE, "--dry-run"), await values()]).toEqual([true, []]);
+  expect(await changes(VALUE)).toBe(true);
+  const before = await cluster.client("root").listSecrets();
+  expect(await changes("other", "--dry-run")).toBe(true);
+  expect([await changes(VALUE, "--dry-run"), await changes(VALUE)]).toEqual([false, false]);
+  expect((await set("pdu", VALUE)).text).toBe("pdu: unchanged; stored on n1\n");
+  expect(await cluster.client("root").listSecrets()).toEqual(before);
+});
+
+test("the same value replaces a copy that a node has kept", { timeout: 60_000 }, async () => {
+  await set("pdu", VALUE);
+  // The state of a node that was ahead of the one on which the cluster was recovered
+  const record = JSON.parse(readFileSync(copyOf(".origins"), "utf8"));
+  const origin = new Map<string, any>(record.origins).get("pdu");
+  Object.assign(origin, { cluster: "lost", version: origin.version + 1_000 });
+  writeFileSync(copyOf(".origins"), JSON.stringify(record));
+  writeFileSync(copyOf("pdu"), "later\n");
+  expect(await changes(VALUE, "--dry-run")).toBe(true);
+  expect(readFileSync(copyOf("pdu"), "utf8")).toBe("later\n");
+  expect(await changes(VALUE)).toBe(true);
+  expect(readFileSync(copyOf("pdu"), "utf8")).toBe(`${VALUE}\n`);
+});
+
 test("on a terminal, the value is asked for, and a cancelled prompt changes nothing", async () => {
   const typed = (answer: string | null): Promise<CommandResult> =>
     run(["secret", "set", "pdu"], { askHidden: async () => answer });
@@ -170,6 +199,7 @@ test("a copy that cannot be written is reported, and stops no other copy", async
   mkdirSync(copyOf("blocked"), { recursive: true });
   const { text } = await set("blocked", VALUE);
   expect(text).toMatch(/stored on no node yet\n.*n1 does not have it yet: cannot write .*EISDIR/);
+  expect((await set("blocked", VALUE)).text).toContain("unchanged; stored on no node yet");
   await set("other", "written");
   expect(readFileSync(copyOf("other"), "utf8")).toBe("written\n");
   const listed = (await cluster.run("root", "secret", "list")).text;

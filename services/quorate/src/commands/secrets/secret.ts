@@ -26,9 +26,12 @@ export function addSecretCommands(program: Command, cli: Cli): void {
   const setting = secret
     .command("set <name>")
     .description("store a secret on all nodes; asks for it, or reads standard input")
+    .option("--dry-run", "say whether the secret would change, but change nothing")
     // The parser's own error would repeat a value that was given as an argument
     .allowExcessArguments();
-  addChangeAction(cli, setting, (on, name: string) => set(on, name, setting.args.length > 1));
+  addChangeAction(cli, setting, (on, name: string, options: { dryRun?: true }) =>
+    set(on, name, { ...options, hasValueArgument: setting.args.length > 1 }),
+  );
   const listing = secret
     .command("list")
     .description("list the secrets, what uses them, and which nodes lack them");
@@ -40,7 +43,11 @@ export function addSecretCommands(program: Command, cli: Cli): void {
   addChangeAction(cli, removal, remove);
 }
 
-async function set(cli: Cli, name: string, hasValueArgument: boolean): Promise<number> {
+async function set(
+  cli: Cli,
+  name: string,
+  { dryRun, hasValueArgument }: { readonly dryRun?: true; readonly hasValueArgument: boolean },
+): Promise<number> {
   const misuse = hasValueArgument
     ? "a secret is never an argument, which other users can see. Give only its name, " +
       "then type the value or pipe it in"
@@ -52,10 +59,17 @@ async function set(cli: Cli, name: string, hasValueArgument: boolean): Promise<n
   const value = await readSecretInput(cli.environment, `Value of ${name}: `);
   const problem = secretValueProblem(value);
   if (problem !== null) throw new CommandFailure(EXIT.badData, `${problem}. Nothing was changed`);
-  const secret = await client.setSecret({ name, value, by: cli.environment.user });
-  const { differentLocalOn, lacking } = secret;
-  cli.printLine(`${name}: ${spreadText(secret)}`);
-  cli.note({ ...secretJson(secret), differentLocalOn });
+  const request = { name, value, by: cli.environment.user };
+  if (dryRun) {
+    const changed = await client.wouldSetSecret(request);
+    cli.printLine(`${name}: ${changed ? "would be set" : "unchanged"}`);
+    cli.note({ name, changed });
+    return EXIT.ok;
+  }
+  const secret = await client.setSecret(request);
+  const { differentLocalOn, lacking, isChanged } = secret;
+  cli.printLine(`${name}: ${isChanged ? "" : "unchanged; "}${spreadText(secret)}`);
+  cli.note({ ...secretJson(secret), differentLocalOn, changed: isChanged });
   if (differentLocalOn.length > 0) {
     const nodes = NAMES.format(differentLocalOn);
     cli.printLine(`It overrides the local secret on ${nodes}, which has another value.`);

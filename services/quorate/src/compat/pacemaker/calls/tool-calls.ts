@@ -90,5 +90,6 @@ const CLOSED = {
   writeFile: refuse,
   replaceFile: refuse,
   readInput: refuse,
+  readInputBytes: refuse,
   onInterrupt: () => () => {},
 } as const satisfies Partial<CliEnvironment>;
