@@ -21,13 +21,15 @@ const NEWER = "99.0.0";
 const COMMUNITY = randomBytes(12).toString("hex");
 /** The content of a file that the tests add to the playbook. */
 const PRIVATE = `{ "password":"${randomBytes(12).toString("hex")}"}`;
+/** Is not UTF-8, and has white space at both ends. */
+const BINARY = Buffer.from(" \xff\0{{ x }}\xc3\r\n\n", "latin1");
 const LOCAL_SECRET = randomBytes(12).toString("hex");
 /** A join token is a long word in base58. */
 const TOKEN = /\b[1-9A-HJ-NP-Za-km-z]{70,}\b/;
 /** Prints everything on a machine that the role can change, except the CIB. */
 const STATE = `dpkg-query --show | md5sum
 find /etc/quorate /var/cache/apt /var/lib/apt/lists -type f -not -name '*.bin' -printf '%p %C@\\n'
-find /var/lib/quorate/secrets /etc/motd /etc/shop.json -type f -printf '%p %C@\\n'
+find /var/lib/quorate/secrets /etc/motd /etc/shells /etc/shop.json -type f -printf '%p %C@\\n'
 systemctl show --property=Id,MainPID 'quorate-*.service' | sort`;
 
 let rack: PduRack;
@@ -48,7 +50,9 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
     copyFileSync(file, join(control.dir, "files", basename(file)));
     writeFileSync(join(control.dir, "secrets.yml"), `pdu_community: "${COMMUNITY}"\n`);
     const shop = `/etc/shop.json: { content: '${PRIVATE}', group: daemon, mode: "0640" }`;
-    edit("site.yml", "/etc/motd:", `${shop}\n          /etc/motd:`);
+    writeFileSync(join(control.dir, "files", "key"), BINARY);
+    const files = [shop, "/etc/shop.key: { src: key }", '/etc/shop.empty: { content: "" }'];
+    edit("site.yml", "/etc/motd:", [...files, "/etc/motd:"].join("\n          "));
     const local = `quorate_secrets: { local: "${LOCAL_SECRET}" }`;
     edit("site.yml", "quorate_shared_secrets:", `${local}\n        quorate_shared_secrets:`);
     mkdirSync(join(control.dir, "host_vars"));
@@ -64,7 +68,7 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
     expect(output).toContain(`Would install ${basename(file)}`);
     expect(output).toContain("Would create the cluster web on node1");
     expect(output).toContain("Would add node3 to the cluster of node1");
-    expect(output).toContain("Would share pdu, /etc/shop.json, /etc/motd");
+    expect(output).toContain("Would share pdu, /etc/shop.json, /etc/shop.key");
     expect(output).not.toContain(COMMUNITY);
   });
 
@@ -93,13 +97,17 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
     const shop = await must("node2", "stat -c '%U:%G %a' /etc/shop.json && cat /etc/shop.json");
     expect(shop).toBe(`root:daemon 640\n${PRIVATE}`);
     expect(await must("node2", "cat /etc/motd")).toContain("the cluster web");
-    expect(await must("node1", "cat /var/backups/quorate/etc/motd")).toContain("Debian");
+    for (const node of ["node1", "node2"]) {
+      const kept = await must(node, "grep -rh Debian /var/lib/quorate/kept-files/etc");
+      expect(kept).toContain("Debian GNU/Linux");
+      expect(await must(node, "base64 -w0 /etc/shop.key")).toBe(BINARY.toString("base64"));
+    }
     const journals = await Promise.all(NODES.map((name) => must(name, "journalctl --all")));
     expect.soft(journals[1]).toContain("Invoked with");
     expect.soft(commandLines).toContain("join 10.77.0.1:7421 --token -");
     const key = (await must("node1", "cat /etc/quorate/keys/cluster.key")).trim();
     const seen = [(await run).output, commandLines, ...journals].join("\n").split("\n");
-    const secrets = [COMMUNITY, LOCAL_SECRET, JSON.parse(PRIVATE).password, key];
+    const secrets = [COMMUNITY, LOCAL_SECRET, JSON.parse(PRIVATE).password, btoa(PRIVATE), key];
     const isSecret = (line: string): boolean =>
       TOKEN.test(line) || secrets.some((secret) => line.includes(secret));
     expect(seen.filter(isSecret)).toEqual([]);
@@ -117,9 +125,9 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
     edit("files/motd", "Welcome", "Hello");
     const checked = await changingNothing(() => succeed("--check", "--diff"));
     expect(checked.changed).toBe(2);
-    expect(checked.output.match(/Would [^"]*/g)).toEqual([
-      "Would set the secret other",
-      "Would push /etc/motd",
+    expect(checked.output.match(/[\w/]+: would [^"]*/g)).toEqual([
+      "other: would be set",
+      "/etc/motd: would be pushed",
     ]);
     expect(checked.output + (await succeed("-vvv")).output).not.toContain(other);
     expect(await must("node2", "cat /var/lib/quorate/secrets/other /etc/motd")).toMatch(
@@ -130,15 +138,15 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
 
   test.each(["node1", "node2"])("a local edit of a shared file on %s stays", async (node) => {
     await must(node, "echo mine >>/etc/motd");
-    await changingNothing(() => fail(`/etc/motd was changed on ${node}`));
+    await changingNothing(() => fail(`${node} keeps its local change`));
     await must(node, "quorate file restore /etc/motd");
   });
 
-  test("a refused file is put back, and a slip in the mode changes nothing", async () => {
+  test("a refused file is never written, and a slip in the mode changes nothing", async () => {
     const sharing = (files: object) => ["-e", JSON.stringify({ quorate_shared_files: files })];
-    const before = await must("node1", "cat /etc/shells");
-    await fail("who can log in", ...sharing({ "/etc/shells": { content: "/bin/sh\n" } }));
-    expect(await must("node1", "cat /etc/shells")).toBe(before);
+    const refused = sharing({ "/etc/shells": { content: "/bin/sh\n" } });
+    await changingNothing(() => fail("who can log in", ...refused));
+    await changingNothing(() => fail("lost.conf", ...sharing({ "/etc/x": { src: "lost.conf" } })));
     for (const slip of [{ mod: "0600" }, { mode: 0o640 }]) {
       const files = sharing({ "/etc/shop.json": { content: "x", ...slip } });
       await changingNothing(() => fail("group and a quoted mode", ...files));

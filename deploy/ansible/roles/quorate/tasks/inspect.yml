@@ -27,6 +27,9 @@
       - quorate_shared_files is mapping
       - quorate_shared_files | reject('match', '/.*[^/]$') | list | length == 0
       - quorate_shared_files.values() | reject('mapping') | list | length == 0
+      - >-
+        quorate_shared_files.values() | map('list') | map('intersect', ['src', 'content'])
+        | map('length') | reject('equalto', 1) | list | length == 0
       # A misspelled `mode` would make a private file readable
       - >-
         quorate_shared_files.values() | map('list') | flatten

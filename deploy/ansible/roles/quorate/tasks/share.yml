@@ -7,29 +7,49 @@
 
 - name: Share the secrets and files
   when: not ansible_check_mode or quorate_members | length > 0
+  delegate_to: "{{ quorate_contact }}"
+  check_mode: false
+  vars:
+    quorate_flags: --output-as json {{ '--dry-run' if ansible_check_mode else '' }}
   block:
-    - name: List what is shared
-      ansible.builtin.command: quorate {{ item }} list --output-as json
-      delegate_to: "{{ quorate_contact }}"
-      loop: [secret, file]
-      register: quorate_shared
-      check_mode: false
-      changed_when: false
-
-    - name: Share the secrets
-      ansible.builtin.include_tasks: share-secret.yml
+    - name: Run quorate secret set
+      ansible.builtin.command:
+        cmd: quorate secret set {{ item }} {{ quorate_flags }}
+        stdin: "{{ quorate_shared_secrets[item] | string }}"
       loop: "{{ quorate_shared_secrets | list }}"
-      loop_control: { loop_var: quorate_name }
-      vars:
-        quorate_listed: >-
-          {{ quorate_shared.results[0].stdout | from_json
-          | selectattr('name', 'equalto', quorate_name) | list }}
+      register: quorate_set
+      no_log: true
+      changed_when: (quorate_set.stdout | default('{}', true) | from_json).changed | default(false)
+      failed_when: false
 
-    - name: Share the files
-      ansible.builtin.include_tasks: share-file.yml
+    # Ansible passes only text to a command
+    - name: Run quorate file push
+      ansible.builtin.shell:
+        cmd: >-
+          base64 -d | quorate file push {{ item | quote }} --stdin {{ quorate_flags }}
+          --owner {{ quorate_spec.owner | default('root') | quote }}
+          --group {{ quorate_spec.group | default('root') | quote }}
+          --mode {{ quorate_spec.mode | default('0644') | quote }}
+          {{ '' if quorate_base64 else '--force' }}
+        stdin: "{{ quorate_base64 }}"
       loop: "{{ quorate_shared_files | list }}"
-      loop_control: { loop_var: quorate_path }
       vars:
-        quorate_listed: >-
-          {{ quorate_shared.results[1].stdout | from_json
-          | selectattr('path', 'equalto', quorate_path) | list }}
+        quorate_spec: "{{ quorate_shared_files[item] }}"
+        quorate_base64: >-
+          {{ (lookup('ansible.builtin.file', quorate_spec.src, rstrip=false)
+          if 'src' in quorate_spec else quorate_spec.content | string) | b64encode }}
+      register: quorate_push
+      no_log: true
+      changed_when: (quorate_push.stdout | default('{}', true) | from_json).changed | default(false)
+      failed_when: false
+
+    # No output has a value or content. A warning may name a fence device that refuses a secret.
+    - name: Show the results
+      ansible.builtin.debug:
+        msg: >-
+          {{ quorate_runs | map(attribute='stdout') | select | map('from_json')
+          | map(attribute='said', default=[]) | flatten
+          + quorate_runs | map(attribute='stderr_lines') | flatten }}
+      vars:
+        quorate_runs: "{{ quorate_set.results + quorate_push.results }}"
+      failed_when: quorate_runs | map(attribute='rc') | select | list | length > 0
