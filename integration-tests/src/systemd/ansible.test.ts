@@ -153,6 +153,12 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
     }
   });
 
+  test("a push from the witness's standard input is checked on another node", async () => {
+    const push = "echo note | quorate file push /etc/shop.note --stdin";
+    expect(await must("node3", `! ${push} --owner nosuch 2>&1`)).toContain("on node1, there is no");
+    expect(await must("node3", push)).toContain("written on node1 and node2");
+  });
+
   test("a changed configuration is reported in check mode, and applied once", async () => {
     edit("files/web.crm", "stickiness=100", "stickiness=200");
     const checked = await changingNothing(() => succeed("--check"));
