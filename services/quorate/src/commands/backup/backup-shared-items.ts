@@ -34,6 +34,8 @@ interface Step {
 const INSTRUCTION = /<\?quorate-(secret|file)\s([^?]*)\?>/g;
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 const REFUSALS: ReadonlySet<string> = new Set(["QUORATE_UNSAFE", "QUORATE_USAGE"]);
+/** Each read waits for a round of the leader's heartbeats, which concurrent reads share. */
+const READS_AT_ONCE = 32;
 const LOW_LEVEL = "run `quorate upgrade finish`, and restore again";
 
 /** Returns null if the caller's role may not read them. */
@@ -46,9 +48,11 @@ export function fetchSharedItems(
     if (featureLevel < SHARED_ITEMS_LEVEL) return { secrets: [], files: [] };
     const secrets = await client.exportSecrets();
     const files: SharedItems["files"][number][] = [];
-    for (const { path } of await client.listFiles({ withoutNodes: true })) {
-      const { file, version } = await client.readFile({ path });
-      files.push({ ...file!, version });
+    const listed = await client.listFiles({ withoutNodes: true });
+    for (let start = 0; start < listed.length; start += READS_AT_ONCE) {
+      const batch = listed.slice(start, start + READS_AT_ONCE);
+      const read = await Promise.all(batch.map(({ path }) => client.readFile({ path })));
+      files.push(...read.map(({ file, version }) => ({ ...file!, version })));
     }
     return { secrets, files };
   };
