@@ -72,6 +72,12 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
     expect(output).not.toContain(COMMUNITY);
   });
 
+  test("refuses the keyword check_mode, under which its dry runs would be real", async () => {
+    edit("site.yml", "  become: true", "  become: true\n  check_mode: true");
+    await changingNothing(() => fail("Run ansible-playbook --check"));
+    edit("site.yml", "\n  check_mode: true", "");
+  });
+
   test("creates no cluster while a node is unreachable or outside the play", async () => {
     edit("inventory.yml", "10.77.0.3 }", "10.77.0.3, ansible_port: 23 }");
     await changingNothing(() => fail("the state of node3 is unknown"));

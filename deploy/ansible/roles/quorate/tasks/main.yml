@@ -4,6 +4,18 @@
     QUORATE_CONFIG: /etc/quorate/quorate.yaml
   timeout: 1200
   block:
+    - name: Detect check mode
+      ansible.builtin.command: "true"
+      register: quorate_check_probe
+      changed_when: false
+
+    # The dry runs depend on ansible_check_mode, which the keyword check_mode does not set
+    - name: Require --check for a dry run
+      ansible.builtin.assert:
+        that: ansible_check_mode or quorate_check_probe is not skipped
+        fail_msg: "This role does not support the keyword check_mode. Run ansible-playbook --check."
+        quiet: true
+
     - name: Inspect the nodes
       ansible.builtin.import_tasks: inspect.yml
 
