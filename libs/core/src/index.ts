@@ -147,7 +147,13 @@ export type { SinkAnswer, SinkCall, SinkModule } from "./sink-module.ts";
 export { DiskWait } from "./disk-stall-tracker.ts";
 export { SECRET_MASK, isSecretName, maskValue, parameterSecrets } from "./secrets.ts";
 export type { ValueContext } from "./secrets.ts";
-export { mayHoldSecret, referredSecret, secretReferences } from "./resource-secrets.ts";
+export {
+  WITHOUT_SECRET,
+  mayHoldSecret,
+  referredSecret,
+  secretLackIn,
+  secretReferences,
+} from "./resource-secrets.ts";
 export { isValidSecretName, secretNameIn } from "./secret-reference.ts";
 export { CONSOLES_DOCUMENT, isConsoleUrl, parseConsoleUrls } from "./console-urls.ts";
 export { CANNOT_COMMIT, STABLE_UPTIME_MS } from "./alarm-status.ts";

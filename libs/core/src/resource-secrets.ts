@@ -1,4 +1,4 @@
-/** Decides which parameters of a resource refer to secrets. */
+/** Decides which parameters of a resource refer to secrets, and which calls have lacked one. */
 import { isValidSecretName, secretNameIn } from "./secret-reference.ts";
 import { isSecretName } from "./secrets.ts";
 
@@ -20,6 +20,15 @@ const INTERPRETED_PARAMETER =
 /** The guards of disks, addresses and guests read many parameters of these agents. */
 const INTERPRETED_TYPE =
   /^(?:Filesystem.*|IP(?:v6)?addr2?|VirtualDomain|PVFS2.*|LVM.*|ZFS|Lustre|drbd|nfsserver)$/;
+
+/** Begins the exit reason of a call that lacked a secret. Histories store it: do not reword it. */
+export const WITHOUT_SECRET = "called without its ";
+
+/** Returns the first parameter whose secret a failed call has lacked, and why. Otherwise null. */
+export function secretLackIn(exitReason: string): string | null {
+  if (!exitReason.startsWith(WITHOUT_SECRET)) return null;
+  return exitReason.slice(WITHOUT_SECRET.length).split("; ")[0]!;
+}
 
 /** False if the cluster itself needs the value, which it can read only from the CIB. */
 export function mayHoldSecret({ provider, type }: SecretUser, parameter: string): boolean {

@@ -3,6 +3,7 @@
  * other agent gets the reference itself, and so meets a wrong password: an empty one would make
  * `ocf:heartbeat:pgsql` exit with "not configured". Skipping the probe would hide a copy.
  */
+import { WITHOUT_SECRET, secretLackIn } from "@quorate/core";
 import { OCF_EXIT } from "@quorate/ocf";
 import type { RunOutcome } from "./effect.ts";
 import { isDefinite, isFailure, isRejection } from "./failure.ts";
@@ -10,9 +11,6 @@ import { hasSucceeded, isRunning, isStopped } from "./held-definitions.ts";
 import { isProbe, isReload } from "./history.ts";
 import { hasHolder } from "./marks.ts";
 import type { Held, Operation, OperationResult } from "./types.ts";
-
-/** Begins the exit reason of such a call. Histories store it, so it must not be reworded. */
-const WITHOUT_SECRET = "called without its ";
 
 /** The exit code that replaces a recurring monitor's error, by the expected one. */
 const HARMLESS_MONITORS: ReadonlyMap<number, number> = new Map([
@@ -62,7 +60,7 @@ export function outcomeWithoutSecret(call: LackingCall, outcome: RunOutcome): Ru
  */
 export function hasProbedWithoutSecret(result: OperationResult): boolean {
   const { operation, rc, exitReason } = result;
-  return isProbe(operation) && !isDefinite(rc) && exitReason.startsWith(WITHOUT_SECRET);
+  return isProbe(operation) && !isDefinite(rc) && secretLackIn(exitReason) !== null;
 }
 
 /** Returns null if the agent's own exit code stands. */

@@ -126,6 +126,24 @@ export const OF_DC = {
     blocksWork: true,
     legacy: "none",
   },
+  "resource-unconfirmed/secret": {
+    severity: "critical",
+    about: "the probe lacks a secret",
+    summary:
+      "{resource} may run on {node}, where its probe fails without a secret, so it is not started, moved or recovered",
+    remedy: "Its agent there needs the parameter {cause}",
+    delayMs: 0,
+    blocksWork: true,
+    legacy: "none",
+  },
+  "monitor-lacks-secret": {
+    severity: "critical",
+    about: "a failure would go unnoticed",
+    summary:
+      "{id} is not monitored on {node}: its monitor fails without a secret, so a real failure is neither noticed nor recovered",
+    remedy: "Its agent there needs the parameter {cause}",
+    legacy: "none",
+  },
   "resource-on-stopped-node": {
     severity: "critical",
     summary:

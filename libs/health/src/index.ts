@@ -132,7 +132,7 @@ export {
 } from "./preflight/prerequisites.ts";
 export type { Prerequisite } from "./preflight/prerequisites.ts";
 export { isLargeCluster } from "./large-cluster.ts";
-export { holdFinding, isHeldByUser, isHold } from "./rules/hold-findings.ts";
+export { type HeldAction, holdFinding, isHeldByUser, isHold } from "./rules/hold-findings.ts";
 export { lostResourceFindings } from "./rules/lost-resources.ts";
 export { powerLossFindings, unfencedWithoutPower, watchdogFindings } from "./rules/power-loss.ts";
 export { changeConflicts, conflictWarnings } from "./change-conflicts.ts";

@@ -174,6 +174,7 @@ export {
   holderAt,
   isHeldByMember,
   isInconclusive,
+  lackOfProbe,
 } from "./state/doubtful-copies.ts";
 export {
   COPY_RULES,

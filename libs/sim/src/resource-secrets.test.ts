@@ -56,6 +56,11 @@ const summaries = (site) =>
     .map(({ summary }) => summary)
     .join("\n");
 
+const critical = (site): string[] =>
+  conditionsOn(site.dc)
+    .filter(({ severity }) => severity === "critical")
+    .map(({ kind, node, remedy }) => `${kind} ${node}: ${remedy}`);
+
 /** The exit reasons that the status lists. */
 const failures = (site) =>
   readState(site.dc.engine.replica.cib, 0)
@@ -232,8 +237,12 @@ describe("a missing secret", () => {
     site.cleanup("db");
     site.run(2 * MINUTE_MS);
     expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n1"], ["start db@n1"], []]);
+    expect(critical(site)).toEqual([
+      expect.stringMatching(/^resource-unconfirmed n3: .*no secret db/),
+    ]);
     setSecret(site, OLD);
     site.run(2 * MINUTE_MS);
+    expect(critical(site)).toEqual([]);
     site.node("n1").powerOff();
     site.run(MINUTE_MS);
     expect(site.on("db")).toEqual(["n2"]);
@@ -293,10 +302,13 @@ describe("a missing secret", () => {
     site.run(2 * MINUTE_MS);
     expect([site.on("db"), site.changes(0)]).toEqual([["n1"], []]);
     expect(failures(site)).toContain("this node has no secret db");
+    expect(critical(site)).toEqual([
+      expect.stringMatching(/^monitor-lacks-secret n1: .*no secret db/),
+    ]);
     setSecret(site, OLD);
     site.run(MINUTE_MS);
     expect([calls(site).at(-1), site.changes(0)]).toEqual([`monitor ${OLD}`, []]);
-    expect(failures(site)).toBe("");
+    expect([failures(site), critical(site)]).toEqual(["", []]);
   });
 
   test("blocks a copy that was started by hand and cannot stop, and fences no node", () => {
@@ -326,6 +338,7 @@ describe("a missing secret", () => {
       });
       site.run(2 * MINUTE_MS);
       expect(calls(site)).toEqual(["monitor secret:db"]);
+      expect(critical(site)).toEqual([expect.stringMatching(/unconfirmed n1: .*no secret db/)]);
       setSecret(site, OLD);
       site.run(2 * MINUTE_MS);
       expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n1"], [], []]);

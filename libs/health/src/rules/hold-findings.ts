@@ -24,6 +24,8 @@ export interface HeldAction extends Copy {
   readonly task: string;
   readonly holders: readonly Copy[];
   readonly cause: string;
+  /** For `unconfirmed`: the parameter whose secret the probe has lacked, and why. */
+  readonly lack?: string | undefined;
 }
 
 const HOLDER_ENTRIES = {
@@ -36,7 +38,7 @@ const HOLDER_ENTRIES = {
 
 /** Critical if the resource does not serve in the role that it should, or is not recovered. */
 export function holdFinding(held: HeldAction, state: ClusterState): Finding {
-  const { rule, task, resource, node, holders } = held;
+  const { rule, task, resource, node, holders, lack } = held;
   const instances = instancesOf(state, resource);
   const head = { resource, node, cause: held.cause.replace(/^the /, "The ") };
   const others = instances.filter(({ runningOn }) => !runningOn.includes(node));
@@ -47,7 +49,10 @@ export function holdFinding(held: HeldAction, state: ClusterState): Finding {
     return servesElsewhere ? found : { ...found, severity: "critical" };
   }
   if (rule === "unconfirmed") {
-    const found = finding("resource-unconfirmed", { resource, node });
+    const found =
+      lack === undefined
+        ? finding("resource-unconfirmed", { resource, node })
+        : finding("resource-unconfirmed/secret", { resource, node, cause: lack });
     const isLeftAlone = instances.length > 0 && instances.every(({ managed }) => !managed);
     return isLeftAlone ? { ...found, severity: "warning" } : found;
   }

@@ -2,6 +2,8 @@
  * The entry point for the judgement of services: finds where a decision leaves the cluster short of
  * its configuration. On the DC, service-watch.ts follows the result over time.
  */
+import { secretLackIn } from "@quorate/core";
+import { configuredId } from "@quorate/replica";
 import {
   type Cluster,
   type Decision,
@@ -35,6 +37,8 @@ import { strandedResources } from "./stranded-resources.ts";
  * and at a secondary site that is in sync. A failed replication gives other scores.
  */
 const HANA_WORKER_SCORES: readonly number[] = [-10_000, -12_200];
+/** The exit codes "degraded" and "promoted (degraded)". */
+const DEGRADED: ReadonlySet<number> = new Set([190, 191]);
 
 export function judgeServices(
   decision: Decision & Partial<RecoveryOutlook> & { readonly witnesses?: readonly string[] },
@@ -51,7 +55,17 @@ export function judgeServices(
   );
   const isReported = ({ id }: Resource, { name }: Node): boolean =>
     lasting.get(id)?.some(({ node }) => node === null || node === name) === true;
-  return [...found, ...barredNodes(cluster, isReported)];
+  return [...found, ...barredNodes(cluster, isReported), ...monitorsWithoutSecret(cluster)];
+}
+
+/** The executor reports the error of such a monitor as "degraded", which causes no recovery. */
+function monitorsWithoutSecret({ failedOperations }: Cluster): readonly Shortfall[] {
+  return failedOperations.flatMap(({ resource, node, intervalMs, rc, exitReason }) => {
+    const cause = intervalMs > 0 && DEGRADED.has(rc) ? secretLackIn(exitReason) : null;
+    if (cause === null) return [];
+    const id = configuredId(resource);
+    return { name: "monitor-lacks-secret", resource: id, node, id, cause };
+  });
 }
 
 function* shortfallsOf(

@@ -8,6 +8,7 @@ export interface Shortfall {
     | `resource-blocked/${"failure" | "multiple-active"}`
     | `resource-${"unpromoted" | "failed" | "multiple-active" | "banned" | "on-stopped-node"}`
     | `redundancy/${"unpromotable" | "instance" | "barred"}`
+    | "monitor-lacks-secret"
     | `node-${"standby" | "health"}`;
   readonly node: NodeName | null;
   readonly resource: ResourceId | null;

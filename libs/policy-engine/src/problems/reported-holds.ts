@@ -3,6 +3,7 @@ import { type Cib, attribute } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import {
   type Finding,
+  type HeldAction,
   type ProgressQuery,
   distinct,
   holdFinding,
@@ -11,14 +12,14 @@ import {
   isNamed,
 } from "@quorate/health";
 import { type Refusal, refusalText } from "@quorate/interlock";
-import { type Replica, configuredId, resourceIndex } from "@quorate/replica";
+import { type Replica, configuredId, lackOfProbe, resourceIndex } from "@quorate/replica";
 import type { ClusterState } from "@quorate/scheduler";
 import { plannedState } from "../planning/plan-transition.ts";
 import { schedulerInput } from "../snapshot/scheduler-input.ts";
 import { announcedBy } from "./store-problems-in-attributes.ts";
 
 interface Plan {
-  readonly refusals: readonly Refusal[];
+  readonly refusals: readonly (Refusal & Pick<HeldAction, "lack">)[];
   readonly state: ClusterState;
 }
 
@@ -82,7 +83,8 @@ export function lastingHolds(
   if (refusals.length === 0) return [];
   if (!states.has(replica.cib))
     states.set(replica.cib, plannedState(schedulerInput(replica), wallMs));
-  const holds = plannedHolds({ refusals, state: states.get(replica.cib)! });
+  const explained = refusals.map((one) => ({ ...one, lack: lackOfProbe(replica, one) }));
+  const holds = plannedHolds({ refusals: explained, state: states.get(replica.cib)! });
   // One user may hold a whole stack of resources, which needs only one warning
   const isFirst = (hold: Finding): boolean =>
     holds.find(({ node, command }) => node === hold.node && command === hold.command) === hold;

@@ -2,7 +2,7 @@
  * Remembers the copies for which the only evidence is a failure, the holders whose probes prove
  * nothing, and the definitions that have run. Source: docs/internals/interlock.md.
  */
-import type { NodeName, ResourceId } from "@quorate/core";
+import { type NodeName, type ResourceId, secretLackIn } from "@quorate/core";
 import {
   type Blocking,
   type Operation,
@@ -67,6 +67,11 @@ export function hasInconclusiveProbe(
   return inconclusive.has(keyOf(place.resource, place.node)) && isHeldByMember(replica, place);
 }
 
+/** Returns the parameter whose secret the holder's inconclusive probe has lacked, and why. */
+export function lackOfProbe({ notes }: Pick<Replica, "notes">, place: Place): string | undefined {
+  return notes.inconclusive.get(keyOf(place.resource, place.node))?.lack;
+}
+
 /** Ignores grants. A numbered instance also answers to the id of its primitive. */
 export function holderAt({ ledger }: Ledgered, { resource, node }: Place): Holder | undefined {
   return holdersOf(ledger, resource)
@@ -87,8 +92,9 @@ export function noteProbe({ notes }: Replica, node: NodeName, result: OperationR
   const { resource } = result.operation;
   if (!isProbe(result.operation)) return;
   const isCancelled = result.status === "cancelled";
+  const lack = secretLackIn(result.exitReason);
   if (isCancelled ? isInconclusive(result) : hasProbedWithoutSecret(result))
-    notes.inconclusive.set(keyOf(resource, node), { resource, node });
+    notes.inconclusive.set(keyOf(resource, node), { resource, node, ...(lack && { lack }) });
   else if (!isCancelled) notes.inconclusive.delete(keyOf(resource, node));
 }
 

@@ -133,13 +133,18 @@ export interface UsedInBoot {
   readonly primitives: Set<ResourceId>;
 }
 
+interface InconclusiveProbe extends Place {
+  /** The parameter whose secret the probe has lacked, and why. */
+  readonly lack?: string;
+}
+
 export interface LedgerNotes {
   formerOrders: readonly FormerOrder[];
   readonly rechecks: Rechecks;
   /** By resource and node. */
   readonly doubtful: Map<string, DoubtfulCopy>;
   /** The holders whose last probe has proved nothing, by resource and node. */
-  readonly inconclusive: Map<string, Place>;
+  readonly inconclusive: Map<string, InconclusiveProbe>;
   /** By resource and node. */
   readonly definitions: Map<string, HolderDefinition>;
   /** The digests of the last definitions under which each primitive has run, newest first. */
@@ -179,7 +184,7 @@ export interface StoredNotes {
   readonly recheckedNodes: Entries<number>;
   readonly recheckedDepartures: Entries<Entries<number>>;
   readonly doubtful: Entries<DoubtfulCopy>;
-  readonly inconclusive: Entries<Place>;
+  readonly inconclusive: Entries<InconclusiveProbe>;
   readonly definitions: Entries<HolderDefinition>;
   readonly proven: Entries<readonly string[]>;
   readonly lastDisks: Entries<readonly LastDisk[]>;
