@@ -81,3 +81,4 @@ export { isSameDefinition } from "./held-definitions.ts";
 export { type ResultIdentity, historyDigest } from "./history-digest.ts";
 export { type StartFailure, startFailureOf } from "./start-failures.ts";
 export { hasProbedWithoutSecret, isLaunch } from "./missing-secrets.ts";
+export { NO_QUORUM_SESSION_PREFIX, isOrderedWithoutQuorum } from "./no-quorum-operations.ts";

@@ -8,6 +8,7 @@ function call(what: string, states: readonly string[] = []) {
   const recurs = name === "recurring" || name === "promoted";
   const operation = {
     task: name === "probe" || recurs ? "monitor" : name,
+    transitionKey: "1:1:0:dc",
     intervalMs: recurs ? 10_000 : 0,
     targetRc: { probe: 7, promoted: 8 }[name] ?? 0,
     meta: holder === undefined ? {} : { [HOLDER_META]: "true" },

@@ -10,6 +10,7 @@ import { isDefinite, isFailure, isRejection } from "./failure.ts";
 import { hasSucceeded, isRunning, isStopped } from "./held-definitions.ts";
 import { isProbe, isReload } from "./history.ts";
 import { hasHolder } from "./marks.ts";
+import { isOrderedWithoutQuorum } from "./no-quorum-operations.ts";
 import type { Held, Operation, OperationResult } from "./types.ts";
 
 /** The exit code that replaces a recurring monitor's error, by the expected one. */
@@ -66,7 +67,11 @@ export function hasProbedWithoutSecret(result: OperationResult): boolean {
 /** Returns null if the agent's own exit code stands. */
 function exitCodeFor({ operation, held }: LackingCall, outcome: RunOutcome): number | null {
   const { task, intervalMs, targetRc } = operation;
-  if (task === "stop") return hasSucceeded(outcome) ? null : OCF_EXIT.stopBlocked;
+  if (task === "stop") {
+    // The DC spares an unconfirmed copy the stop, but a node without quorum tries it
+    const isBlind = isOrderedWithoutQuorum({ operation }) && held[0]?.state !== "found";
+    return hasSucceeded(outcome) && !isBlind ? null : OCF_EXIT.stopBlocked;
+  }
   if (outcome.status !== "done" || isRunning(outcome)) return null;
   if (isProbe(operation) && hasHolder(operation)) {
     // The DC repeats an inconclusive probe, and leaves the copy alone meanwhile

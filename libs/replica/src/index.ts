@@ -44,7 +44,6 @@ export {
 export type { ResourceOnNode } from "./state/failure-streaks.ts";
 export { hasFenceIntent } from "./state/fence-intents.ts";
 export { FENCE_REQUEST } from "./state/fence-request.ts";
-export { NO_QUORUM_SESSION_PREFIX } from "./state/no-quorum-operations.ts";
 export { votersOf } from "./state/member-list.ts";
 export type { MemberList, Roster } from "./state/member-list.ts";
 export { cleanupRefusal } from "./apply/apply-cleanup.ts";

@@ -229,6 +229,35 @@ describe("a missing secret", () => {
     expect(site.calls.findLast(({ intervalMs }) => intervalMs > 0)?.node).toBe("n1");
   });
 
+  test("does not let a stop without quorum hide a copy whose probe fails without it", () => {
+    const site = cluster({ having: ["n2", "n3"] });
+    site.node("n1").agents.active.add("db");
+    site.exitCode = ({ task, parameters }) =>
+      parameters.password === "secret:db" ? Number(task !== "stop") : null;
+    site.run(20_000);
+    for (const node of site.nodes) site.split(node);
+    site.run(40_000);
+    site.world.network.heal();
+    site.run(MINUTE_MS);
+    expect([site.on("db"), site.offs]).toEqual([["n1"], []]);
+    expect(summaries(site)).toContain("secret");
+    setSecret(site, OLD);
+    site.cleanup("db");
+    site.run(MINUTE_MS);
+    expect([site.on("db").length, site.offs, critical(site)]).toEqual([1, [], []]);
+  });
+
+  test("lets a stop without quorum end a copy that its probe has found without it", () => {
+    const site = cluster({ having: ["n2", "n3"] });
+    site.node("n1").agents.active.add("db");
+    site.run(20_000);
+    for (const node of site.nodes) site.split(node);
+    site.run(40_000);
+    site.world.network.heal();
+    site.run(30_000);
+    expect([site.on("db"), site.offs, critical(site)]).toEqual([["n2"], [], []]);
+  });
+
   test("leaves the running copy alone if a spare's probe fails without it", () => {
     const site = cluster();
     site.exitCode = ({ parameters }) => (parameters.password === "secret:db" ? 1 : null);

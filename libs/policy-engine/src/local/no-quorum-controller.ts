@@ -16,11 +16,16 @@ import {
   type SessionId,
   type Time,
 } from "@quorate/core";
-import { type OperationResult, isActivation, isFailure, withTies } from "@quorate/executor";
+import {
+  type OperationResult,
+  isActivation,
+  isFailure,
+  withTies,
+  NO_QUORUM_SESSION_PREFIX,
+} from "@quorate/executor";
 import { type Action, Walk, type WalkEffect, restrictToNode } from "@quorate/transition";
 import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
 import { withResults } from "../explain/uncommitted-results.ts";
-import { NO_QUORUM_SESSION_PREFIX } from "@quorate/replica";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
 import { withSecretMark } from "../io/secret-mark.ts";
 import { withUsersStoppedFirst } from "../planning/graph/user-orderings.ts";

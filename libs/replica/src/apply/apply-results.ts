@@ -13,7 +13,12 @@ import {
   type ResourceId,
   type WallMs,
 } from "@quorate/core";
-import { type OperationResult, isFailure, isRetry } from "@quorate/executor";
+import {
+  type OperationResult,
+  isFailure,
+  isRetry,
+  isOrderedWithoutQuorum,
+} from "@quorate/executor";
 import { isFailureAtLevel } from "../state/failure-at-level.ts";
 import { hasFailedStart, isActiveOn } from "../state/resource-activity.ts";
 import { attributeEvents } from "../events/attribute-events.ts";
@@ -34,7 +39,6 @@ import { recordLedgerResult } from "../state/ledger-updates.ts";
 import { dropRecurring, isStateless, recordResult } from "../state/operation-history.ts";
 import type { Applied, Displaced, Replica } from "../state/replica.ts";
 import { configuredId, resourceIndex } from "../state/resource-index.ts";
-import { isOrderedWithoutQuorum } from "../state/no-quorum-operations.ts";
 import { withLockAfter } from "../state/shutdown-locks.ts";
 import { noteResult } from "../state/failure-streaks.ts";
 import {

@@ -4,10 +4,9 @@
  */
 import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import { type NodeName, type ResourceId, UNVERIFIED_LEVEL } from "@quorate/core";
-import type { OperationResult } from "@quorate/executor";
+import { type OperationResult, isOrderedWithoutQuorum } from "@quorate/executor";
 import type { Command } from "./command.ts";
 import { type KnownState, lastKnownCib, markLocally } from "./local-marks.ts";
-import { isOrderedWithoutQuorum } from "./no-quorum-operations.ts";
 import { addArrival } from "./holder-ledger.ts";
 import { storePresumption } from "./presumed-arrivals.ts";
 import { type DecisionRecord, type Replica, isLost } from "./replica.ts";

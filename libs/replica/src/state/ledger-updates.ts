@@ -1,6 +1,6 @@
 /** Changes the holder ledger when a result, a claim or a node's condition is committed. */
 import { DISK_LEVEL, type NodeName, type ResourceId } from "@quorate/core";
-import { type OperationResult, isRestartStep } from "@quorate/executor";
+import { type OperationResult, isRestartStep, isOrderedWithoutQuorum } from "@quorate/executor";
 import { disksAfter } from "./held-disks.ts";
 import { evidenceOf } from "./holder-evidence.ts";
 import {
@@ -15,7 +15,6 @@ import {
   isObserved,
   removeHolders,
 } from "./holder-ledger.ts";
-import { isOrderedWithoutQuorum } from "./no-quorum-operations.ts";
 import type { Replica } from "./replica.ts";
 import { UNKNOWN_GRANT } from "./seed-ledger.ts";
 

@@ -5,11 +5,10 @@
  */
 import { type Cib, type XmlElement, child, configurationOf, isTrue } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import { RESTART_SESSION_PREFIX } from "@quorate/executor";
+import { RESTART_SESSION_PREFIX, NO_QUORUM_SESSION_PREFIX } from "@quorate/executor";
 import type { Command } from "./command.ts";
 import { allHolders } from "./holder-ledger.ts";
 import { maintenanceSettings } from "./maintenance-settings.ts";
-import { NO_QUORUM_SESSION_PREFIX } from "./no-quorum-operations.ts";
 import type { Rechecks } from "./ledger-notes.ts";
 import type { Replica } from "./replica.ts";
 import { configuredId } from "./resource-index.ts";

@@ -1,5 +1,5 @@
 /** Recognises the operations that a node ran on its own, without a DC, while it had no quorum. */
-import type { Operation } from "@quorate/executor";
+import type { Operation } from "./types.ts";
 
 /**
  * The session prefix in the transition keys of operations that a node ran on its own without
