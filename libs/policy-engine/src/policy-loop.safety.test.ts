@@ -69,7 +69,7 @@ test("an abandoned loop ignores replies", () => {
 
 test("replayed events reach subscribers but are not logged as new", () => {
   const event = (index: number): ClusterEvent =>
-    ({ index, ordinal: 0, type: "node.up", message: `event ${index}` }) as ClusterEvent;
+    ({ index, ordinal: 0, type: "node.up", message: `event ${index}`, data: {} }) as ClusterEvent;
   const { loop, story } = bench([{ kind: "events", events: [event(6), event(7), event(8)] }]);
   loop.subscriptions.follow((events) => void story.push(`${events.length} published`));
   loop.post({ kind: "tick" });
@@ -77,7 +77,7 @@ test("replayed events reach subscribers but are not logged as new", () => {
 });
 
 test("a new subscriber gets no event before its entry is on disk", () => {
-  const [old, fresh] = [7, 8].map((index) => ({ index, ordinal: 0, type: "node.up", message: "" }));
+  const [old, fresh] = [7, 8].map((index) => ({ index, ordinal: 0, type: "node.up", data: {} }));
   const effects = [{ kind: "persist" }, { kind: "events", events: [fresh] }];
   const replica = { outbox: [old, fresh] };
   const engine = { step: () => effects.splice(0), ...AWAKE, replica } as unknown as Engine;

@@ -15,6 +15,8 @@ test("a fault names its nodes, unless all have it", () => {
 test("nodes with different files are named; a node that reports none is not", () => {
   expect(pvfs2Warnings([machine("n1", "a"), machine("n2", "")])).toEqual([]);
   expect(pvfs2Warnings([machine("n1", "a"), machine("n2", "b"), machine("n3", "a")])).toEqual([
-    expect.stringMatching(/^\/fs\.conf has other servers, .* on n1.* n3 than on n2\. Install/),
+    expect.stringMatching(
+      /^\/fs\.conf has other servers, .* on n1.* n3 than on n2\. Run `quorate file push/,
+    ),
   ]);
 });

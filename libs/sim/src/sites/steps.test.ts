@@ -16,7 +16,8 @@ const EXCUSED: Readonly<Record<string, string>> = {
     Cursors Status Why FenceHistory ListDecisions GetDecision WatchStatus Readiness Budget Simulate
     Explain ListAgents DescribeAgent ResourceLog WhoAmI ListUsers PreviewAction PlanRun GetRun
     GetDrills GetDocument ListRecipients ListDeadLetters Describe Inspect Preflight PlanRecovery
-    ListOperations DcWork Replication FindDevices PlanDiskAcceptance`,
+    ListOperations DcWork Replication FindDevices PlanDiskAcceptance
+    ListFiles ReadFile ListSecrets ExportSecrets`,
   "concerns only credentials, which neither the scheduler nor the DC reads": `PutUser RemoveUser
     CreateTicket OpenSession CloseSessions AskOwner ProveOwner Login Invite RotateKeys`,
   "concerns only events and their delivery": `CommitCursor RaiseAlarm TestRecipient TakeDeadLetters
@@ -24,6 +25,9 @@ const EXCUSED: Readonly<Record<string, string>> = {
   "is made by one service to another, and not by an administrator": `PollAlarms MayLive Watch
     ReportProgress Seed Leave Submit WatchResults WatchAppearances Fence`,
   "faults/administrator.ts adds machines beside the site": "Enter Admit",
+  "faults/file-editors.ts changes files beside the site":
+    "PushFile ShareFile RestoreFile ForgetFile",
+  "faults/secret-editors.ts changes secrets beside the site": "SetSecret RemoveSecret",
   "may lose acknowledged changes, and so has its own profile": "Recover",
   "only asks devices for their status, as the simulated device checks do": "RehearseFencing",
 };
