@@ -125,7 +125,9 @@ describe.each([2, 3])("%i nodes", (nodes) => {
     expect(trial.untilRest().reason).toContain(`${one.name} instead of ${other.name}`);
     trial.awaitRecovery();
     const cycles = trial.switchedOff.length;
+    const { reason: firstReason } = trial.state;
     trial.control("resume");
+    trial.until(({ reason }) => reason !== firstReason);
     expect(trial.untilRest().reason).toContain("may not fence");
     expect(trial.switchedOff).toHaveLength(cycles);
     trial.world.power.swapCables(null);

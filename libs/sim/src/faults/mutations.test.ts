@@ -269,7 +269,7 @@ const FOUND = [
   { mutation: "older-copy-unchecked", seed: 15, want: /^site: an older copy is used/ },
   { mutation: "replacement-unsurveyed", seed: 43, want: /^site: another disk is used/ },
   { mutation: "holder-unnoticed", seed: 20, want: /^site: a disk is mounted twice: .* fsck/ },
-  { mutation: "stall-fails-monitor", seed: 5, want: /^site: a stall of all disks gets n1 fenced/ },
+  { mutation: "stall-fails-monitor", seed: 5, want: /^site: a stall of all disks gets n2 fenced/ },
   { mutation: "definitions-forgotten", seed: 19, want: /^site: under a user/ },
   { mutation: "maintenance-not-probed", ...withoutLooks(23), want: /^site: one copy too many/ },
   { mutation: "former-holder-not-stopped", seed: 29, want: /before the stop of its former holder/ },
