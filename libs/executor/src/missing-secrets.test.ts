@@ -33,7 +33,8 @@ test.each([
 test.each([
   { what: "probe", rc: 7, want: 7 },
   { what: "probe", rc: 0, want: 0 },
-  { what: "probe", rc: 6, want: 7 },
+  { what: "probe", rc: 2, want: 1 },
+  { what: "probe", rc: 6, want: 1 },
   { what: "probe", rc: 1, want: 1 },
   { what: "probe holder", rc: 8, want: 8 },
   { what: "probe holder", rc: 7, want: 5 },

@@ -80,7 +80,8 @@ function exitCodeFor({ operation, held }: LackingCall, outcome: RunOutcome): num
   if (!isFailure({ operation, ...outcome }) || isStopped(outcome)) return null;
   if (intervalMs > 0) return HARMLESS_MONITORS.get(targetRc) ?? null;
   if (!isRejection(outcome.rc)) return null;
-  // A rejected probe never makes a holder. Its ban would outlast the cause, unlike a failed start.
   // "Not configured" would stop the resource on all nodes
-  return isProbe(operation) ? OCF_EXIT.notRunning : OCF_EXIT.notInstalled;
+  if (!isProbe(operation)) return OCF_EXIT.notInstalled;
+  // An agent that rejects the reference has not looked for a copy. Without its program none runs.
+  return outcome.rc === OCF_EXIT.notInstalled ? OCF_EXIT.notRunning : OCF_EXIT.error;
 }

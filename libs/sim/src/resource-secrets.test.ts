@@ -197,9 +197,17 @@ describe("a missing secret", () => {
     expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n1"], ["start db@n1"], []]);
   });
 
-  test("starts on another node if the agent rejects the reference", () => {
+  test.each([2, 6])("does not double a copy whose probe rejects the reference with %i", (rc) => {
     const site = cluster({ having: ["n2"] });
-    site.exitCode = ({ parameters }) => (parameters.password === "secret:db" ? 6 : null);
+    site.node("n1").agents.active.add("db");
+    site.exitCode = ({ parameters }) => (parameters.password === "secret:db" ? rc : null);
+    site.run(MINUTE_MS);
+    expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n1"], [], []]);
+  });
+
+  test("starts on another node if this one lacks the program too", () => {
+    const site = cluster({ having: ["n2"] });
+    site.exitCode = ({ parameters }) => (parameters.password === "secret:db" ? 5 : null);
     site.run(MINUTE_MS);
     expect([site.on("db"), site.changes(0), site.offs]).toEqual([["n2"], ["start db@n2"], []]);
   });
