@@ -170,8 +170,8 @@ export interface ScenarioOptions {
   /** Adds edits, pushes and restores of shared files to a run that has background tasks. */
   readonly sharedFiles?: boolean;
   /**
-   * Gives the plain groups a secret that changes, is removed, or is missing on one node. Only at the
-   * newest feature level, and not with a lasting fault or a crowd.
+   * Gives the plain groups a secret that changes, is removed, or is missing on one node. Only at
+   * the newest feature level, and not with a lasting fault or a crowd.
    */
   readonly secrets?: boolean;
   /** Replaces the rolling reboots by drills, or by stops and starts of the cluster. Default: no. */

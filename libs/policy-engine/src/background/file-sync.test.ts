@@ -67,7 +67,7 @@ test.each([
   expect(written).toEqual(want);
 });
 
-test("a version that arrives as the quorum is lost counts as untried, and follows its return", () => {
+test("a version that arrives as the quorum is lost is written when it returns", () => {
   const { apply, catchUp, written, reads, sync } = node();
   apply("first");
   catchUp();

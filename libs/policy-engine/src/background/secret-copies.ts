@@ -27,7 +27,7 @@ export interface SecretCopyPorts {
   change(change: CopyChange, written: Written): void;
 }
 
-/** What a node has on its disk. It holds nothing that is derived from a value. */
+/** The state of a node's copies. It holds nothing that is derived from a value. */
 export interface SecretCopyReport {
   /** The name and version of each secret whose copy equals this node's replica. */
   readonly versions: readonly (readonly [string, LogIndex])[];

@@ -15,7 +15,7 @@ export interface FileSource {
   readonly cluster: string | null;
 }
 
-/** What a node remembers about one file. It is durable before the file changes. */
+/** A node's record of one file. It is synced to disk before the file changes. */
 export interface FileRecord extends FileSource {
   /** The copy that this node has last written, adopted or kept. */
   readonly had: Fingerprint;

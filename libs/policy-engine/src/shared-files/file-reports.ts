@@ -1,5 +1,5 @@
 /**
- * What each member has done with the shared files, in a private attribute. The DC reads it before
+ * The state of each member's shared files, in a private attribute. The DC reads it before
  * a start, and the readiness names the files that a node lacks.
  */
 import type { Cib } from "@quorate/cib";

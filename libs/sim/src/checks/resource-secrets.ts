@@ -13,7 +13,7 @@ export const SECRET_VALUE_PREFIX = "secret-value-";
 interface Copy {
   /** The values that the node has read since the last start or stop. */
   readonly read: Set<string>;
-  /** What the last start got, and in which boot. */
+  /** The value and the boot of the last start. */
   start: { readonly value: string; readonly bootId: string } | null;
 }
 

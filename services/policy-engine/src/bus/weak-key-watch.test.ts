@@ -5,7 +5,7 @@ import { type KeyRing, importedSecrets } from "@quorate/runtime";
 import { expect, onTestFinished, test } from "vitest";
 import { watchWeakKey } from "./weak-key-watch.ts";
 
-/** What earlier releases wrote for a cluster named linux-ha, from `crc` and the paper's example. */
+/** Earlier releases' keys for a cluster named linux-ha, from `crc` and the paper's example. */
 const OF_CRC = "dcc5d82ec9a6b2889ff81ef724d52bb275407ae35a84c3079770a899d094d59d";
 const OF_PAPER = "6d281614a35062ccb7d70ebc5727ec1523f6236f99079b47a77bacaef22eb677";
 const GOOD = importedSecrets("a secret that nobody has published", "linux-ha");

@@ -1,4 +1,4 @@
-/** What a node stores about shared files in its data directory, which only root can read. */
+/** The records of shared files in a node's data directory, which only root can read. */
 import { mkdir, readFile, readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type WallMs, isQuorateError } from "@quorate/core";

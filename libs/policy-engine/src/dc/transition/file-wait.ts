@@ -35,7 +35,7 @@ type Versions = Readonly<Record<SharedKind, LogIndex>>;
 export class FileWait {
   /** The last wait, by node and kind. */
   readonly #waits = new Map<string, Need & { readonly sinceMs: MonotonicMs }>();
-  /** What each action needed when it became due. A series of changes must not prolong its wait. */
+  /** The versions at each action's first check, so that later changes do not prolong its wait. */
   readonly #firstNeeds = new WeakMap<Action, Versions>();
   #newest = { applied: -1, version: 0 };
 
