@@ -33,6 +33,7 @@ const SHARING_ENTRIES = {
   client: CLIENT,
   quorate: "services/quorate/src/main.ts",
   "power-command": "services/fencing-gateway/src/power/power-main.ts",
+  "database-helper": "services/database/src/main.ts",
   "fence-status": "services/fencing-gateway/src/status-main.ts",
   "module-thread": "services/notifier/src/programs/module-thread.ts",
   "direct-disk-process": "libs/runtime/src/machine/direct-disk-process.ts",

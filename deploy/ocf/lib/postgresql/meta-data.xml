@@ -70,6 +70,14 @@ A stop ends the archiver when it has archived no segment for this many seconds.
       <shortdesc lang="en">Longest wait for the archive, in seconds</shortdesc>
       <content type="integer" default="10"/>
     </parameter>
+    <parameter name="rewind" unique="0">
+      <longdesc lang="en">
+Rewinds a former primary with pg_rewind if that provably loses no commit that a standby confirmed.
+Otherwise it gets a full copy, and its data is kept.
+      </longdesc>
+      <shortdesc lang="en">Rewind a former primary</shortdesc>
+      <content type="boolean" default="false"/>
+    </parameter>
     <parameter name="recovery_template" unique="1">
       <longdesc lang="en">
 Accepted for configurations that were written for pgsqlms.

@@ -5,6 +5,7 @@ import { makeLayer } from "./layer.ts";
 const PACKAGES = [
   "redis-server",
   "postgresql",
+  "pgbackrest",
   "resource-agents-paf",
   "mariadb-server",
   "bc",

@@ -1,0 +1,1 @@
+export type { PlannedStep, Work } from "./work.ts";
