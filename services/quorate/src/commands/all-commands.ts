@@ -19,6 +19,7 @@ import { addConfigureCommand } from "./configuration/configure.ts";
 import { addConstraintCommands, addPropertyCommands } from "./resources/constraint.ts";
 import { addCrashReportsCommands } from "./crash-reports/crash-reports.ts";
 import { addCrmCommand } from "../compat/crm-command.ts";
+import { addDatabaseCommands } from "./database/database.ts";
 import { addDemoCommand } from "./demo/demo.ts";
 import { addEventCommands } from "./status/events.ts";
 import { addFenceCommands } from "./nodes/fence.ts";
@@ -100,6 +101,7 @@ export function addCommands(program: Command, cli: Cli): void {
   addHistoryCommand(program, cli);
   addReportCommand(program, cli);
   addPreflightCommand(program, cli);
+  addDatabaseCommands(program, cli);
   addPvfs2Commands(program, cli);
   addImportCommand(program, cli);
   addTakeoverCommands(program, cli);

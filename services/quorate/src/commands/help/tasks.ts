@@ -63,6 +63,7 @@ export const TASKS: readonly Task[] = [
       import: "convert the files of Heartbeat 2 or Corosync",
       "crash-reports": "fail over at once when a node's kernel crashes",
       sbd: "prepare and check shared disks for SBD fencing",
+      database: "set up and look after a highly available PostgreSQL",
       pvfs2: "set up, extend and check PVFS2 (OrangeFS)",
     },
   },
