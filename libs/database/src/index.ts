@@ -1,1 +1,3 @@
+export { callsOf, performCall, runTask } from "./task.ts";
+export type { Call, Calls, Performers, Task } from "./task.ts";
 export type { PlannedStep, Work } from "./work.ts";

@@ -33,6 +33,8 @@ export interface RunOptions {
    */
   readonly lateMs?: number;
   readonly cwd?: string;
+  /** Receives the stderr output as it arrives. */
+  readonly onStderr?: (chunk: string) => void;
   /** If true, the child gets neither our raised priority nor our protection from the OOM killer. */
   readonly resetsPriority?: boolean;
   /** Aborting this signal has the same effect as calling `kill`. */
@@ -123,6 +125,7 @@ export function supervise(child: Spawned, options: RunOptions, startedAt: number
   };
   const stdout = keepTail(child.stdout, options.outputLimit ?? OUTPUT_LENGTH_MAX);
   const stderr = keepTail(child.stderr, options.outputLimit ?? OUTPUT_LENGTH_MAX);
+  if (options.onStderr !== undefined) child.stderr.on("data", options.onStderr);
   const { promise: lateStderr, resolve: endLate } = Promise.withResolvers<string>();
   let inspection: Promise<HangEvidence | null> | null = null;
   const cancelLimit = startLimit(options, () => {
