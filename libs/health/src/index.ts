@@ -79,7 +79,8 @@ export {
   promotionFindings,
   promotionStates,
 } from "./replication/promotion-proof.ts";
-export { isSameCopy, runningCopies } from "./replication/running-copies.ts";
+export { isSameCopy, replicatedPrimitives, runningCopies } from "./replication/running-copies.ts";
+export { type Switchover, switchoverFindings, switchoversIn } from "./replication/switchovers.ts";
 export type { CopyId, ReplicatingAgent, RunningCopy } from "./replication/running-copies.ts";
 export { agentNoteFindings } from "./rules/agent-notes.ts";
 export { type LinkFault, linkFindings } from "./rules/links.ts";

@@ -281,3 +281,4 @@ export { AttachmentWatch } from "./background/attachment-watch.ts";
 export { SuccessorCheck } from "./background/successor-check.ts";
 export { ATTACHMENT_ATTRIBUTE } from "./node-state/attachment-report.ts";
 export { Attachments } from "./resource-state/attachment.ts";
+export { changeSwitchovers } from "./preview/change-switchovers.ts";

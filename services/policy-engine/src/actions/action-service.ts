@@ -39,9 +39,11 @@ import {
 import { createSerialQueue } from "../analysis/serial-queue.ts";
 import { compareConfigurations } from "../history/compare-versions.ts";
 import { planRevert } from "../history/plan-revert.ts";
+import type { CopyStatusParts } from "../inspect/copy-statuses.ts";
 import type { AgentSecrets } from "../node/agent-secrets.ts";
 import { requestOf, required } from "./action-intents.ts";
 import { applyConfiguration } from "./apply-call.ts";
+import { checkSwitchovers } from "./check-switchovers.ts";
 import { fingerprintOf, requireFresh } from "./fingerprint.ts";
 import { type NodeHost, nodeHost } from "./node-host.ts";
 import { type PerformParts, perform } from "./perform-call.ts";
@@ -53,7 +55,7 @@ import {
   transientRemovals,
 } from "./status-changes.ts";
 
-export interface ActionParts extends PerformParts {
+export interface ActionParts extends PerformParts, Pick<CopyStatusParts, "checkCopies"> {
   readonly agentSecrets: AgentSecrets;
 }
 
@@ -139,6 +141,7 @@ export function createActionService(parts: ActionParts): RpcService {
       operation: isGuess ? operation : admitted,
       statuses,
       checksReadiness,
+      isMove: request?.intents.some(({ kind }) => kind === "move" || kind === "ban") === true,
     };
     const input = editableInput({ ...replica, cib: real });
     const predicted = await analyst.run(
@@ -163,14 +166,23 @@ export function createActionService(parts: ActionParts): RpcService {
       request,
       statuses,
       steps: predicted.steps,
+      switchovers: predicted.switchovers,
       warnings: [...warnings, ...caveats, ...predicted.warnings],
     };
+  }
+
+  /** The replication check waits for other nodes, so it runs outside the queue. */
+  async function checkedPreview(...request: Parameters<typeof preview>): Promise<Preview> {
+    const found = await inTurn(() => preview(...request));
+    const force = request[0]?.force === true;
+    const doubts = await checkSwitchovers(parts, found.switchovers, { force });
+    return { ...found, warnings: [...doubts, ...found.warnings] };
   }
 
   const implementation: ActionServiceServer = {
     previewAction: rpcHandler(async ({ action }: PreviewActionRequestProto, call: object) => {
       const options = { host: nodeHost(parts, call, "preview"), checksReadiness: true };
-      const { basis, changes, steps, warnings } = await inTurn(() => preview(action, options));
+      const { basis, changes, steps, warnings } = await checkedPreview(action, options);
       const fingerprint = fingerprintOf(basis, clock.wallMs());
       return { fingerprint, changes: changes.map(configChangeToProto), steps, warnings };
     }, log),
@@ -178,12 +190,7 @@ export function createActionService(parts: ActionParts): RpcService {
       const { action, by } = request;
       const host = nodeHost(parts, call, by);
       const options = { host, checksReadiness: false };
-      const {
-        basis,
-        operation,
-        statuses,
-        request: change,
-      } = await inTurn(() => preview(action, options));
+      const { basis, operation, statuses, request: change } = await checkedPreview(action, options);
       requireFresh(request.fingerprint, basis, clock.wallMs());
       if (change?.intents.some((one) => stopsFirst(one) || one.kind === "rename") === true) {
         await performChange({ ...change, dryRun: false }, host);

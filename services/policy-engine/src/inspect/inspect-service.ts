@@ -1,12 +1,11 @@
 /** InspectService: answers questions about the cluster, and changes nothing. */
 import { type Caller, refusalOf } from "@quorate/access";
 import { QuorateError } from "@quorate/core";
-import { type Copy, acceptanceOf, replicationFindings } from "@quorate/health";
+import type { Copy } from "@quorate/health";
 import type { Engine } from "@quorate/policy-engine";
 import { type Clock, type RpcService, rpcHandler, rpcStreamHandler } from "@quorate/runtime";
 import {
   type ClusterStatus,
-  type CopyStatus,
   type InspectServiceServer,
   InspectServiceService,
   PreflightServiceService,
@@ -18,6 +17,7 @@ import { type CheckReadiness, createObserverLimit } from "../analysis/check-read
 import type { NodeQueries } from "../bus/node-queries.ts";
 import { statusFor } from "../status/redact-status-secrets.ts";
 import { agentCalls } from "./agent-calls.ts";
+import { copyStatuses } from "./copy-statuses.ts";
 import { askDcWork } from "./dc-work.ts";
 import { resourceLog } from "./resource-log.ts";
 import { createStatusWatch } from "./watch-status.ts";
@@ -52,12 +52,6 @@ export function createInspectService(parts: InspectServiceParts): RpcService {
     return statusFor(current, replica.cib, callerOf(call));
   }
 
-  function withAcceptance(copy: Copy): CopyStatus {
-    const [found] = replicationFindings([copy]);
-    const acceptance = found && acceptanceOf(found, replica, parts.clock.wallMs());
-    return { ...copy, accepted: acceptance !== undefined };
-  }
-
   const implementation: InspectServiceServer = {
     ...whatIfCalls(parts),
     ...agentCalls(parts),
@@ -71,10 +65,7 @@ export function createInspectService(parts: InspectServiceParts): RpcService {
       log,
     ),
     dcWork: rpcHandler(async () => dcWorkToProto(await askDcWork(parts)), log),
-    replication: rpcHandler(
-      async () => ({ copies: (await parts.checkCopies()).map(withAcceptance) }),
-      log,
-    ),
+    replication: rpcHandler(async () => ({ copies: await copyStatuses(parts) }), log),
     resourceLog: rpcHandler(
       (request: ResourceLogRequestProto) => resourceLog({ replica, queries }, request),
       log,

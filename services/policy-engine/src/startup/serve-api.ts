@@ -115,7 +115,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
       { definition: PolicyServiceService, implementation: policyService },
       { definition: CibServiceService, implementation: createCibService(changing) },
       createOperateService({ ...changing, ...ofNodes }),
-      createActionService({ ...changing, analyst, ...ofNodes }),
+      createActionService({ ...changing, analyst, checkCopies, ...ofNodes }),
       createHistoryService(changing),
       createDrillService({ ...changing, analyst }),
       createRollingService({ ...changing, queries, analyst, checkReadiness }),

@@ -6,9 +6,10 @@ import {
   type SimulatedCluster,
   startSimulatedCluster,
 } from "@quorate/fixtures/simulated-cluster";
+import { QuorateError } from "@quorate/core";
 import { type Copy, finding } from "@quorate/health";
 import { nodeIntent } from "@quorate/operations";
-import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 
 const STALE = "The copy of db on elm is not current";
 let cluster: SimulatedCluster;
@@ -60,6 +61,77 @@ test.each([
   report(states, accepted);
   expect((await cluster.run(`resource move dbs elm --wait 1${flag}`)).text).toContain(text);
   expect(cluster.nodesOf("ip")).toEqual(["elm"]);
+});
+
+test.each([
+  { kind: "move", resource: "dbs", node: "elm" },
+  { kind: "move", resource: "dbs" },
+  { kind: "move", resource: "ip", node: "elm" },
+  { kind: "ban", resource: "dbs", node: "ash" },
+] as const)("the console's %o is refused, also after a good preview", async (action) => {
+  const { client } = cluster;
+  const refusal = { code: "QUORATE_UNSAFE", message: expect.stringContaining(STALE) };
+  report({ oak: "stale" });
+  const { fingerprint } = await client.previewAction(action);
+  report({ elm: "lagging" });
+  await expect(client.previewAction(action)).rejects.toMatchObject(refusal);
+  await expect(client.applyAction({ action, fingerprint, by: "test" })).rejects.toMatchObject(
+    refusal,
+  );
+  expect(movesInForce(cluster.cib().root)).toEqual([]);
+});
+
+test.each([
+  { state: "stale", force: true, text: STALE },
+  { state: "unchecked", force: false, text: "is not checked: why" },
+] as const)("the API warns of a $state copy with force=$force", async ({ state, force, text }) => {
+  const action = { kind: "move", resource: "dbs", node: "elm", force } as const;
+  report({ elm: state });
+  const { fingerprint, warnings } = await cluster.client.previewAction(action);
+  expect(warnings.join()).toContain(text);
+  await cluster.client.applyAction({ action, fingerprint, by: "test" });
+  cluster.steps();
+  expect(cluster.nodesOf("ip")).toEqual(["elm"]);
+});
+
+test.each([
+  "pcs resource move-with-constraint dbs elm --promoted",
+  "pcs resource move ip elm",
+  "pcs resource ban dbs ash",
+  "crm resource move ip elm",
+  "crm crm_resource --move -r dbs -N elm --promoted",
+  "crm crm_resource --ban -r dbs -N ash",
+])("%s only adds a warning on stderr", async (line) => {
+  const run = async (elm: Copy["state"]) => {
+    await load("rsc_defaults resource-stickiness=1000");
+    report({ elm });
+    let errors = "";
+    const result = await cluster.run(line, { writeError: (part) => void (errors += part) });
+    cluster.steps();
+    return { ...result, isWarned: errors.includes(STALE), nodes: cluster.nodesOf("ip") };
+  };
+  const usual = await run("current");
+  expect(usual).toMatchObject({ code: 0, isWarned: false, nodes: ["elm"] });
+  expect(await run("stale")).toEqual({ ...usual, isWarned: true });
+});
+
+test("crm moves although the check fails, and asks for none without a switchover", async () => {
+  await load("primitive web ocf:test:Service");
+  const check = vi.fn(() => Promise.reject(new QuorateError("QUORATE_TIMEOUT", "no answer")));
+  cluster.client.replication = check;
+  expect((await cluster.run("crm resource ban web ash")).code).toBe(0);
+  expect(check).not.toHaveBeenCalled();
+  expect(await cluster.run("crm resource move ip elm")).toEqual({
+    code: 0,
+    text: expect.stringContaining("replication is not checked: no answer"),
+  });
+});
+
+test("the console refuses a move to a copy that DRBD has banned", async () => {
+  await load("location drbd-fence-by-handler-r0 dbs rule $role=Promoted -inf: #uname ne ash");
+  report({ elm: "stale" });
+  const action = { kind: "move", resource: "ip", node: "elm" } as const;
+  await expect(cluster.client.previewAction(action)).rejects.toThrow(STALE);
 });
 
 test("standby warns of the copies that remain, and goes ahead", async () => {

@@ -9,9 +9,14 @@ import {
   writeWarnings,
 } from "@quorate/cli";
 import { isQuorateError } from "@quorate/core";
-import { type Finding, blocksWork, runningCopies } from "@quorate/health";
+import {
+  type Finding,
+  blocksWork,
+  runningCopies,
+  switchoverFindings,
+  switchoversIn,
+} from "@quorate/health";
 import { type Decision, readState } from "@quorate/scheduler";
-import { unacceptedFindings } from "../../targets/replicated-copies.ts";
 
 /** Enough for a replica to reconnect after the previous switchover. */
 const WAIT_SECONDS_MAX = 15;
@@ -23,32 +28,14 @@ const WAIT_SECONDS_MAX = 15;
  */
 export async function awaitCurrentCopies(
   cli: Cli,
-  { state, assignments }: Decision,
+  decision: Decision,
   { advice, ...wait }: PollOptions & { readonly advice: string },
 ): Promise<void> {
-  const primariesOf = (primitive: string): readonly string[] =>
-    state.resources.flatMap(({ configId, role, failed, runningOn }) =>
-      configId === primitive && role === "Promoted" && !failed ? runningOn : [],
-    );
-  const switches = assignments.flatMap(({ resource, role, to }) => {
-    if (role !== "Promoted" || to === null) return [];
-    const primitive = state.resources.find(({ id }) => id === resource)?.configId ?? resource;
-    const from = primariesOf(primitive);
-    return from.length === 0 || from.includes(to) ? [] : { primitive, from, to };
-  });
-  if (switches.length === 0) return;
+  const switchovers = switchoversIn(decision);
+  if (switchovers.length === 0) return;
   const client = await cli.client();
-  const check = async (): Promise<readonly Finding[]> => {
-    // The lag of the successor cannot be measured without an answer from the primary
-    const copies = (await client.replication()).filter((copy) =>
-      switches.some(
-        ({ primitive, from, to }) =>
-          copy.primitive === primitive &&
-          (copy.node === to || (copy.state === "failed" && from.includes(copy.node))),
-      ),
-    );
-    return unacceptedFindings(copies);
-  };
+  const check = async (): Promise<readonly Finding[]> =>
+    switchoverFindings(switchovers, await client.replication());
   let found = await check().catch((error: unknown) => {
     if (!isQuorateError(error) || error.code !== "QUORATE_FORBIDDEN") throw error;
     writeWarnings(cli, [`replication is not checked: ${error.message}`]);

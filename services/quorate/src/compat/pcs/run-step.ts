@@ -9,7 +9,7 @@ import {
   movesInForce,
   withSection,
 } from "@quorate/cib";
-import { type Cli, CommandFailure, EXIT, fetchCib } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, fetchCib, writeWarnings } from "@quorate/cli";
 import { type PcsLine, type PcsStep, type PcsStepResult, planPcsStep } from "@quorate/dialects";
 import { missingCommunityWarnings } from "@quorate/fencing-gateway";
 import { conflictWarnings } from "@quorate/health";
@@ -29,6 +29,7 @@ import { warnOfUnfitTarget } from "../../targets/move-targets.ts";
 import { fetchNodeEvidence } from "../../targets/node-evidence.ts";
 import { predictOutages } from "../../targets/outage-warnings.ts";
 import { perform } from "../../targets/perform-intents.ts";
+import { switchoverWarnings } from "../../targets/switchover-warnings.ts";
 import type { Target } from "../../targets/cib-target.ts";
 import { twoNodeWarnings } from "../../commands/configuration/two-node-warnings.ts";
 import { type MachineFacts, MissingFact } from "./machine-facts.ts";
@@ -117,10 +118,7 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
         ...overriddenWrites(change),
       ])
         say(`warning: ${text}`);
-      const earlier = new Map(movesInForce(before).map(({ id, node }) => [id, node]));
-      for (const move of checked === null ? movesInForce(root) : [])
-        if (move.kind === "prefer" && earlier.get(move.id) !== move.node)
-          await warnOfUnfitTarget(cli, target.client, move);
+      if (checked === null) await warnOfMoves(cli, target, { before, root });
       checked = configurationOf(root);
     }
     const version = await replaceCib(cli, target.client, withSection(before, checked));
@@ -135,6 +133,18 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
     return plan;
   }
   throw new CommandFailure(EXIT.error, "other clients keep modifying the CIB. Try again");
+}
+
+async function warnOfMoves(
+  cli: Cli,
+  { client }: Target,
+  { before, root }: { readonly before: XmlElement; readonly root: XmlElement },
+): Promise<void> {
+  const earlier = new Map(movesInForce(before).map(({ id, node }) => [id, node]));
+  const added = movesInForce(root).filter(({ id, node }) => earlier.get(id) !== node);
+  if (added.length === 0) return;
+  for (const move of added) if (move.kind === "prefer") await warnOfUnfitTarget(cli, client, move);
+  writeWarnings(cli, await switchoverWarnings(cli, client, { before: makeCib(before), root }));
 }
 
 /** pcs has one exit code for a resource that does not stop, whatever the reason. */

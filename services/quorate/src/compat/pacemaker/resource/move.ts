@@ -3,13 +3,14 @@
  * constraints.
  */
 import { type XmlElement, attribute, dateText, moveId } from "@quorate/cib";
-import { CommandFailure, EXIT, endOfLifetime, fetchCib } from "@quorate/cli";
+import { CommandFailure, EXIT, endOfLifetime, fetchCib, writeWarnings } from "@quorate/cli";
 import { CLONES, Draft, type MoveIntent, isPromotable } from "@quorate/operations";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import type { ToolContext } from "../tool.ts";
 import { configuredId, knownNode, resourceId, resourcePath } from "./resolve-resource-and-node.ts";
 import { planIntents, storePlan } from "../../../targets/local-host.ts";
 import { warnOfUnfitTarget } from "../../../targets/move-targets.ts";
+import { switchoverWarnings } from "../../../targets/switchover-warnings.ts";
 
 export async function place(given: ResourceGiven, context: ToolContext): Promise<number> {
   const kind = given.has("ban") ? "ban" : "move";
@@ -35,6 +36,10 @@ export async function place(given: ResourceGiven, context: ToolContext): Promise
   const planned = planIntents(cli, cib, [intent]);
   if (kind === "move" && !given.has("quiet"))
     await warnOfUnfitTarget(cli, await cli.client(), intent);
+  if (!given.has("quiet")) {
+    const change = { before: cib, root: planned.root };
+    writeWarnings(cli, await switchoverWarnings(cli, await cli.client(), change));
+  }
   await storePlan(cli, planned);
   for (const spec of given.has("quiet") ? [] : planned.moves) {
     const { resource, node } = spec;
