@@ -374,6 +374,8 @@ test("each call is allowed for the expected roles", () => {
     RollingService StartRun: operator administrator node
     RollingService GetRun: observer operator administrator node
     RollingService ControlRun: operator administrator node
+    RollingService StartDatabaseRun: administrator node
+    RollingService InspectDatabase: administrator node
     DrillService GetDrills: observer operator administrator node
     DrillService ClearQuarantine: administrator node
     SecretService SetSecret: administrator node

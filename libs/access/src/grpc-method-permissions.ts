@@ -104,12 +104,14 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     Perform: "changeCib",
     ApplyConfiguration: "administer",
   },
-  // Only administrators may start or resume a drill, which the handler checks
+  // Only administrators may start or resume a drill, or control a database run. The handler checks
   "policy.v1.RollingService": {
     PlanRun: "readAll",
     StartRun: "operate",
     GetRun: "observe",
     ControlRun: "operate",
+    StartDatabaseRun: "administer",
+    InspectDatabase: "readSecrets",
   },
   "policy.v1.DrillService": { GetDrills: "readAll", ClearQuarantine: "administer" },
   "policy.v1.SecretService": {

@@ -1,5 +1,5 @@
 /** Rolling runs. rolling_service.proto describes each field. */
-import { QuorateError } from "@quorate/core";
+import { type NodeName, QuorateError } from "@quorate/core";
 import { unaryCall } from "@quorate/runtime/rpc";
 import {
   type PlanRunRequestProto,
@@ -9,7 +9,9 @@ import {
   type RunKindName,
   type RunOptions,
   type RunPlan,
+  type Work,
   runFromProto,
+  workToProto,
 } from "@quorate/wire";
 import { type CallLimits, analysisLimitMs } from "./call-limits.ts";
 
@@ -21,7 +23,25 @@ export interface RollingCalls {
   /** Returns the current run, or else the last one, or null. */
   getRun(): Promise<RollingRun | null>;
   /** Pauses, resumes or aborts the current run. */
-  controlRun(request: { readonly control: RunControl; readonly by: string }): Promise<RollingRun>;
+  controlRun(request: {
+    readonly control: RunControl;
+    readonly by: string;
+    readonly force?: boolean;
+  }): Promise<RollingRun>;
+  /** Starts a database run, which the cluster then carries out by itself. */
+  startDatabaseRun(request: { readonly work: Work; readonly by: string }): Promise<RollingRun>;
+  /** Asks the database helpers of the nodes: by default, of all except witnesses. */
+  inspectDatabase(request: {
+    readonly request: string;
+    readonly nodes?: readonly NodeName[];
+  }): Promise<readonly DatabaseAnswer[]>;
+}
+
+export interface DatabaseAnswer {
+  readonly node: NodeName;
+  /** Null after an error. */
+  readonly answer: string | null;
+  readonly error: string;
 }
 
 export interface RunRequest extends Partial<RunOptions> {
@@ -41,8 +61,18 @@ export function rollingCalls(client: RollingServiceClient, limits: CallLimits): 
       const { run } = await unaryCall(client, "getRun", {}, limits.read);
       return run ? runFromProto(run) : null;
     },
-    async controlRun(request) {
-      return runOf(await unaryCall(client, "controlRun", request, limits.change));
+    async controlRun({ force = false, ...request }) {
+      return runOf(await unaryCall(client, "controlRun", { ...request, force }, limits.change));
+    },
+    async startDatabaseRun({ work, by }) {
+      const request = { work: workToProto(work), by };
+      return runOf(await unaryCall(client, "startDatabaseRun", request, limits.change));
+    },
+    async inspectDatabase({ request, nodes }) {
+      if (nodes?.length === 0) return [];
+      const question = { request, nodes: nodes ?? [] };
+      const { answers } = await unaryCall(client, "inspectDatabase", question, limitMs);
+      return answers.map(({ node, answer, error }) => ({ node, answer: answer ?? null, error }));
     },
   };
 }

@@ -119,3 +119,5 @@ export const RETRY_LEVEL = 10;
 export const OWN_PROPERTIES_LEVEL = 10;
 /** From this level on, the cluster stores shared files and secrets. */
 export const SHARED_ITEMS_LEVEL = 10;
+/** From this level on, a rolling run may be of the kind `database`. */
+export const DATABASE_RUN_LEVEL = 10;

@@ -217,6 +217,13 @@ export { isClusterStopped } from "./node-state/stopped-cluster.ts";
 export { drillResults } from "./fence-state/drill-results.ts";
 export { drillLevels, fenceDrillRequest } from "./fence-state/drill-levels.ts";
 export type { TaskOrder, TaskResult } from "./background/node-tasks.ts";
+export type {
+  HelperId,
+  HelperOrder,
+  HelperPorts,
+  HelperResult,
+  HelperWatch,
+} from "./background/database-steps.ts";
 export { type ClusterSurvey, surveyCluster } from "./rolling/cluster-survey.ts";
 export { RUN_KIND_TABLE } from "./rolling/run-kinds.ts";
 export { firstShortfall, unreachableNodes, workingNodes } from "./rolling/run-nodes.ts";

@@ -122,6 +122,7 @@ export class PolicyLoop {
   readonly #deadline: WakeTimer;
   #isStarted = false;
   #isIdle = false;
+  #followed: Pick<Engine["replica"], "run" | "view"> | null = null;
   readonly #send = (to: NodeName, packet: Packet): void => this.#ports.nodes.send(to, packet);
 
   constructor(
@@ -144,6 +145,7 @@ export class PolicyLoop {
         for (const effect of effects)
           if (effect.kind === "events") this.subscriptions.withhold(effect.events);
         this.#followIdleMode();
+        this.#followDatabaseRun();
         return effects;
       },
       isPending: () => stepper.pending,
@@ -277,6 +279,14 @@ export class PolicyLoop {
     if (isIdle === this.#isIdle) return;
     this.#isIdle = isIdle;
     this.#ports.onIdleChange?.();
+  }
+
+  /** A database run has many short steps, which must not each wait for the next period. */
+  #followDatabaseRun(): void {
+    const { run, view } = this.engine.replica;
+    if (!run?.work || (run === this.#followed?.run && view === this.#followed.view)) return;
+    this.#followed = { run, view };
+    this.#ports.timers.after(0, () => this.housekeeping.run());
   }
 
   #planTicks(deadlineMs: MonotonicMs | null): void {

@@ -110,6 +110,7 @@ export {
   TASK_OUTCOMES,
   isOpenRun,
   runCommand,
+  runStatusCommand,
   runTitle,
 } from "./state/rolling-run.ts";
 export type {
@@ -127,6 +128,9 @@ export type {
   TaskAction,
   TaskReport,
 } from "./state/rolling-run.ts";
+export { WORK_LIMITS, neededNodes, nodesOfWork, stepAt } from "./state/run-work.ts";
+export type { PlannedStep, RunWork, StepResult, Work } from "./state/run-work.ts";
+export { refusalOfWork } from "./apply/apply-run-work.ts";
 export { captureState, comparableState, restoreReplica, stateOf } from "./state/snapshot-state.ts";
 export { nextSlice, stateText, treeText } from "./state/state-text.ts";
 export type { ReplicaState } from "./state/snapshot-state.ts";

@@ -28,6 +28,7 @@ import type { NaiveGateway } from "./world/gateway-mutations.ts";
 import type { Network } from "./world/network.ts";
 import type { FenceDevices } from "./world/fence-devices.ts";
 import type { ReplicatedCopies } from "./world/replicated-copies.ts";
+import type { DatabaseHelpers } from "./world/database-helpers.ts";
 import type { RollingMachines } from "./world/rolling-machines.ts";
 import type { SbdDisks } from "./world/sbd-disks.ts";
 import type { Timing } from "./world/timing.ts";
@@ -42,6 +43,7 @@ export interface Environment {
   readonly gateways: NaiveGateway;
   readonly recipients: Recipients;
   readonly copies: ReplicatedCopies;
+  readonly helpers: DatabaseHelpers;
   readonly rolling: RollingMachines;
   readonly workload: Workload | null;
   readonly secrets: SecretChecker | null;

@@ -49,6 +49,7 @@ import { heartbeatBytes, packetBytes } from "./world/message-sizes.ts";
 import { KernelLogs } from "./world/kernel-logs.ts";
 import { Network } from "./world/network.ts";
 import { ReplicatedCopies } from "./world/replicated-copies.ts";
+import { DatabaseHelpers } from "./world/database-helpers.ts";
 import { RollingMachines } from "./world/rolling-machines.ts";
 import { SBD_DEVICE_ID, SbdDisks, withSbdDevice } from "./world/sbd-disks.ts";
 import { Segment, type SegmentPlan } from "./world/segments.ts";
@@ -135,6 +136,7 @@ export class World implements Environment {
   readonly network: Network;
   readonly kernelLogs: KernelLogs = new KernelLogs(this);
   readonly copies: ReplicatedCopies = new ReplicatedCopies(this);
+  readonly helpers: DatabaseHelpers = new DatabaseHelpers(this);
   readonly rolling: RollingMachines = new RollingMachines(this);
   readonly bus: Bus;
   readonly timing: Timing;

@@ -245,7 +245,7 @@ function admitsUnknownNode({ nodes }: Cluster, { attributes }: XmlElement): bool
 
 function isRequestedBan(cluster: Cluster, { source, id, score }: ScoreTerm): boolean {
   if (score > -INFINITY) return false;
-  if (source !== "location") return source === "ticket";
+  if (source !== "location") return source === "ticket" || source === "database-run";
   const constraint = locationNamed(cluster, id);
   if (constraint === undefined) return id === PREFER_TAG;
   return !isDrbdFenceConstraint(constraint) && isPlain(cluster, constraint);

@@ -8,6 +8,7 @@ import { type AlarmPorts, AlarmWatch } from "./alarm-watch.ts";
 import { AttachmentWatch } from "./attachment-watch.ts";
 import { AttributeWriter } from "./attribute-writer.ts";
 import { type CrashReportPorts, CrashReportSender } from "./crash-report-sender.ts";
+import { DatabaseSteps, type HelperPorts } from "./database-steps.ts";
 import { DeliveryHandover } from "./delivery-handover.ts";
 import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
 import { ExecutorRestartWatch } from "./executor-restart-watch.ts";
@@ -58,7 +59,7 @@ export interface BackgroundPorts {
   /** If absent, unset properties stay unset. */
   readonly ownProperties?: ReadOwnProperties;
   readonly checkReplication: CheckReplication;
-  readonly rolling: RollingPorts & { readonly perform: PerformTask };
+  readonly rolling: RollingPorts & { readonly perform: PerformTask; readonly helper: HelperPorts };
 }
 
 const TICK_MS = 1_000;
@@ -107,6 +108,7 @@ export class BackgroundTasks {
     const watches = [this.alarms, this.recipients, executor, this.#patrol, ...crashReports];
     const rolling = new RollingDriver(context, ports.rolling, ports.checkReplication);
     const nodeTasks = new NodeTasks(context, ports.rolling.perform);
+    const runs = [rolling, nodeTasks, new DatabaseSteps(context, ports.rolling.helper)];
     const sharing = new SharedNodeWatch(context, ports.findSharedNodes ?? (() => {}));
     this.problems = new ProblemReporter(context, this.attributes, {
       own: () => [
@@ -147,7 +149,7 @@ export class BackgroundTasks {
       }),
       ports.housekeeping.add(() => this.secrets.tick()),
       ports.housekeeping.add(() => {
-        for (const task of [network, ...hostKeys, rolling, nodeTasks, this.attachment]) task.tick();
+        for (const task of [network, ...hostKeys, ...runs, this.attachment]) task.tick();
       }),
     ];
   }

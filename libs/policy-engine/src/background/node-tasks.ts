@@ -19,7 +19,7 @@ import type { SubmitError, TaskContext } from "./task-context.ts";
 export interface TaskOrder {
   /** A hook runs once per id and boot, even if the policy-engine restarts meanwhile. */
   readonly id: LogIndex;
-  readonly action: TaskAction;
+  readonly action: Exclude<TaskAction, "database">;
   readonly hook: string;
   readonly hookTimeoutMs: number;
   /** True if the run's hook has already run on this node. */
@@ -38,6 +38,8 @@ export interface TaskResult {
 
 /** Calls `onDone` once, unless the process ends first. */
 export type PerformTask = (order: TaskOrder, onDone: (result: TaskResult) => void) => void;
+
+type OwnTask = NodeTask & Pick<TaskOrder, "action">;
 
 const HEALTH_INTERVAL_MS = 5_000;
 
@@ -63,7 +65,7 @@ export class NodeTasks {
     const { node, engine, timers } = this.#context;
     const { run } = engine.replica;
     const task = run?.turn?.task;
-    if (!run || !task?.nodes.includes(node) || this.#isSubmitting) return;
+    if (!run || !task?.nodes.includes(node) || !isOwnKind(task) || this.#isSubmitting) return;
     if (this.#work?.id !== task.id) this.#work = { id: task.id, result: null, dueMs: 0 };
     const work = this.#work;
     const own = run.reports.find((report) => report.node === node);
@@ -83,7 +85,7 @@ export class NodeTasks {
     });
   }
 
-  #start(run: RollingRun, { id, action }: NodeTask, work: Work, mayBegin: boolean): void {
+  #start(run: RollingRun, { id, action }: OwnTask, work: Work, mayBegin: boolean): void {
     const { node, engine, timers } = this.#context;
     const { hook, hookTimeoutMs } = run.options;
     const isDrained = run.turn?.node === node && run.turn.isDrained;
@@ -113,4 +115,9 @@ export class NodeTasks {
       onDone(error);
     });
   }
+}
+
+/** database-steps.ts carries out the others. */
+function isOwnKind(task: NodeTask): task is OwnTask {
+  return task.action !== "database";
 }

@@ -88,8 +88,9 @@ export class RollingDriver {
     });
   }
 
-  #stepOf({ id, resumes, turn }: RollingRun): Step {
-    const key = JSON.stringify([id, resumes, turn?.node, turn?.phase, turn?.step, turn?.moves]);
+  #stepOf({ id, revision, resumes, turn, work }: RollingRun): Step {
+    const position = [id, resumes, turn?.node, turn?.phase, turn?.step, turn?.moves];
+    const key = JSON.stringify(work === null ? position : (turn?.task ?? revision));
     if (this.#step?.key === key) return this.#step;
     const sinceMs = this.#context.timers.nowMs();
     const unknown = { cluster: null, surveyed: null, objections: null, copies: null };
@@ -123,7 +124,7 @@ export class RollingDriver {
 
   #refresh(run: RollingRun, step: Step): void {
     const { engine, timers } = this.#context;
-    if (isAtRest(run)) return;
+    if (isAtRest(run) || run.work !== null) return;
     const { turn } = run;
     if (turn?.step === SPARE_STEP && timers.nowMs() >= step.objectionsDueMs) {
       step.objectionsDueMs = Infinity;

@@ -213,7 +213,7 @@ function powerOnFinding(replica: Replica, node: NodeName): Finding | null {
 function haltFindings({ run, drills }: Replica): readonly Finding[] {
   if (run?.state !== "halted") return [];
   const drain = run.turn?.isDrained === true ? `. ${run.turn.node} stays drained` : "";
-  const verb = run.kind === "drill" ? "drill" : "rolling";
+  const verb = run.kind === "reboot" ? "rolling" : run.kind;
   const halt = finding("rolling-halted", { title: runTitle(run), cause: run.reason + drain, verb });
   if (miswiringOfRun({ run, drills }) !== null) return [{ ...halt, delayMs: RESUME_MS }];
   return [{ ...halt, repeats: "cluster.rolling-halted" }];

@@ -7,23 +7,16 @@
  */
 import { isClusterStopRequested } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import {
-  RUN_PHASES,
-  type RunNode,
-  type RunPhase,
-  type RunProgress,
-  type RunTurn,
-  isOpenRun,
-} from "@quorate/replica";
+import { RUN_PHASES, type RunNode, type RunPhase, type RunTurn, isOpenRun } from "@quorate/replica";
 import { namesText } from "../explain/readiness-report.ts";
 import type { CommandDraft } from "../io/request-command.ts";
+import { advanceWork } from "./advance-work.ts";
 import { type Failure, expectedInstances } from "./cluster-survey.ts";
 import { awaitReturn, check, drain, restore, settle } from "./common-phases.ts";
 import type { RunInput, RunKind, TurnContext, Verdict } from "./run-kind.ts";
 import { RUN_KIND_TABLE } from "./run-kinds.ts";
 import { downNodes, nextNode } from "./run-nodes.ts";
-
-type Changes = Partial<Omit<RunProgress, "kind" | "basis">>;
+import { progress } from "./run-progress.ts";
 
 /** The step of a turn that is halted or paused. When the run resumes, the phase starts again. */
 const HELD = "held";
@@ -47,7 +40,9 @@ const ACTIVITIES: Readonly<Record<RunPhase, string>> = {
 export function advanceRun(input: RunInput): CommandDraft | null {
   const { run } = input;
   const kind = RUN_KIND_TABLE[run.kind];
-  if (!isOpenRun(run) || kind === undefined) return null;
+  if (!isOpenRun(run)) return null;
+  if (run.work !== null) return advanceWork({ ...input, work: run.work });
+  if (kind === undefined) return null;
   if (run.turn === null) return beginTurn(input);
   const context = { ...input, turn: run.turn };
   if (run.state === "halted") return whileHalted(context);
@@ -237,19 +232,4 @@ function entering(turn: RunTurn, phase: RunPhase): RunTurn {
 
 function held(turn: RunTurn): RunTurn {
   return { ...turn, step: HELD, activity: "", task: null, moves: [] };
-}
-
-function progress({ replica, run, dc, wallMs }: RunInput, changes: Changes): CommandDraft {
-  const { revision, state, reason, turn, facts } = run;
-  const basis = { revision, view: replica.view.id };
-  const unchanged = {
-    kind: "progress",
-    basis,
-    state,
-    reason,
-    turn,
-    finished: null,
-    facts,
-  } as const;
-  return { kind: "rolling", atMs: wallMs, by: dc, change: { ...unchanged, ...changes } };
 }

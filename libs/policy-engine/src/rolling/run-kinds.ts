@@ -1,4 +1,4 @@
-/** The kinds of rolling run that this version carries out. */
+/** The kinds of rolling run that take the nodes in turn. */
 import type { RunKindName } from "@quorate/replica";
 import { DRILL } from "./drill-kind.ts";
 import { REBOOT } from "./reboot-kind.ts";

@@ -3,15 +3,22 @@ import type { LogIndex, WallMs } from "@quorate/core";
 import { runEvents } from "../events/rolling-events.ts";
 import type { Command } from "../state/command.ts";
 import type { Applied, Replica } from "../state/replica.ts";
-import { withRunMarks } from "../state/rolling-marks.ts";
+import { withRunMarks, withStopMark } from "../state/rolling-marks.ts";
 import {
   type RollingRun,
   type RunBasis,
   type RunChange,
   isOpenRun,
-  runCommand,
+  runStatusCommand,
   runTitle,
 } from "../state/rolling-run.ts";
+import {
+  begunWork,
+  controlledWork,
+  progressedWork,
+  refusalOfWork,
+  reportedWork,
+} from "./apply-run-work.ts";
 
 type Rolling = Extract<Command, { kind: "rolling" }>;
 type Change<K extends RunChange["kind"]> = Extract<RunChange, { kind: K }>;
@@ -30,39 +37,52 @@ export function applyRolling(replica: Replica, index: LogIndex, command: Rolling
   const isReport = command.change.kind === "report";
   const run = isReport ? changed : finalized(changed, index, command.atMs);
   replica.run = run;
-  replica.cib = withRunMarks(replica.cib, run);
+  replica.cib = run.work === null ? withRunMarks(replica.cib, run) : withStopMark(replica.cib, run);
   return { events: runEvents(before, run, command), error: null };
 }
 
 function changedRun(replica: Replica, index: LogIndex, command: Rolling): RollingRun | Refusal {
   const { run } = replica;
   const { change, by } = command;
-  if (change.kind === "start") return started(run, change, { id: index, by, atMs: command.atMs });
+  if (change.kind === "start")
+    return started(replica, change, { id: index, by, atMs: command.atMs });
   if (run === null || !isOpenRun(run))
     return { code: "QUORATE_NOT_FOUND", message: "no run is in progress" };
   const holds = ({ revision, view }: RunBasis): boolean =>
     revision === run.revision && view === replica.view.id;
+  const { work } = run;
   switch (change.kind) {
     case "control":
-      return change.run === run.id ? controlled(run, change, by) : OUTDATED;
+      if (change.run !== run.id) return OUTDATED;
+      if (work !== null) return controlledWork(replica, run, work, { ...change, by });
+      return controlled(run, change, by);
     case "progress":
-      return holds(change.basis) ? progressed(run, change) : OUTDATED;
+      if (!holds(change.basis)) return OUTDATED;
+      return work === null ? progressed(run, change) : progressedWork(run, work, change);
     case "report": {
-      const mayBegin = holds(change.basis) && (run.state === "running" || run.state === "paused");
-      return change.report.outcome === "started" && !mayBegin ? OUTDATED : reported(run, change);
+      const isStart = change.report.outcome === "started";
+      if (isStart && !holds(change.basis)) return OUTDATED;
+      if (work !== null) return reportedWork(run, work, change) ?? OUTDATED;
+      const mayBegin = run.state === "running" || run.state === "paused";
+      return isStart && !mayBegin ? OUTDATED : reported(run, change);
     }
   }
 }
 
 function started(
-  last: RollingRun | null,
-  { runKind: kind, options, nodes }: Change<"start">,
+  replica: Replica,
+  { runKind: kind, options, nodes, work }: Change<"start">,
   { id, by, atMs }: { readonly id: LogIndex; readonly by: string; readonly atMs: WallMs },
 ): RollingRun | Refusal {
+  const last = replica.run;
   if (last !== null && isOpenRun(last)) {
-    const message = `the ${runTitle(last)} that ${last.by} started has not ended: see \`${runCommand(last)} status\``;
+    const message = `the ${runTitle(last)} that ${last.by} started has not ended: see \`${runStatusCommand(last)}\``;
     return { code: "QUORATE_EXISTS", message };
   }
+  if ((kind === "database") !== (work !== undefined))
+    return { code: "QUORATE_USAGE", message: "a database run needs work, and no other has any" };
+  const refusal = work && refusalOfWork(replica, work);
+  if (refusal) return refusal;
   return {
     id,
     revision: id,
@@ -78,6 +98,7 @@ function started(
     turn: null,
     reports: [],
     facts: {},
+    work: work === undefined ? null : begunWork(work),
   };
 }
 
@@ -115,8 +136,9 @@ function reported(run: RollingRun, { task, report }: Change<"report">): RollingR
   return { ...run, reports: [...run.reports.filter(({ node }) => node !== report.node), report] };
 }
 
-/** A run that has ended has no turn, and so drains no node. */
+/** A run that has ended has no turn, and so drains no node. Its job is not kept. */
 function finalized(run: RollingRun, revision: LogIndex, atMs: WallMs): RollingRun {
   if (isOpenRun(run)) return { ...run, revision };
-  return { ...run, revision, endedAtMs: atMs, turn: null, reports: [] };
+  const work = run.work && { ...run.work, job: "" };
+  return { ...run, revision, endedAtMs: atMs, turn: null, reports: [], work };
 }

@@ -15,7 +15,7 @@ export function runEvents(
 ): readonly EventDraft[] {
   if (before?.id !== run.id) {
     const nodes = run.nodes.map(({ node }) => node).join(" ");
-    const message = `${cause.by} started a ${runTitle(run)} of ${nodes}`;
+    const message = `${cause.by} started a ${runTitle(run)} ${run.work === null ? "of" : "on"} ${nodes}`;
     const data = { ...nameOf(run), by: cause.by, nodes, hook: run.options.hook };
     return [draft("cluster.rolling-started", "info", cause.atMs, message, { data })];
   }
@@ -32,7 +32,7 @@ function progressEvents(before: RollingRun, run: RollingRun, { atMs }: Cause): E
       data: { ...nameOf(run), phase },
     });
   const finished = run.nodes.find((one, at) => one.outcome !== before.nodes[at]?.outcome);
-  if (finished !== undefined) {
+  if (finished !== undefined && run.work === null) {
     const { node, outcome, detail } = finished;
     return [event(node, outcome, detail === "" ? outcome : `${outcome} (${detail})`)];
   }

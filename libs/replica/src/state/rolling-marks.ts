@@ -7,6 +7,7 @@ import { type Cib, type XmlElement, attribute, withAttribute } from "@quorate/ci
 import type { NodeName } from "@quorate/core";
 import { isActive } from "./resource-activity.ts";
 import { type RollingRun, isOpenRun } from "./rolling-run.ts";
+import { stepAt } from "./run-work.ts";
 import { changeNodeState, historyOf, nodeState } from "./status-section.ts";
 
 export type RunPosition = Pick<RollingRun, "state" | "nodes"> & {
@@ -15,10 +16,29 @@ export type RunPosition = Pick<RollingRun, "state" | "nodes"> & {
 
 /** Returns the CIB with the marks of `run`, or without any if the run has ended. */
 export function withRunMarks(cib: Cib, run: RunPosition): Cib {
-  return run.nodes.reduce((document, { node }) => {
+  return withMarks(cib, run, (node, state) => marksOf(run, node, state));
+}
+
+/** A database run has one mark, which lasts while a step that stops a copy is ordered. */
+export function withStopMark(cib: Cib, run: RollingRun): Cib {
+  const { turn, work } = run;
+  const stopsCopy = work !== null && Boolean(turn?.task) && stepAt(work)?.stopsCopy === true;
+  return withMarks(cib, run, (node) => ({
+    "rolling-stop": stopsCopy && turn?.node === node ? work.database : null,
+  }));
+}
+
+type Marks = Readonly<Record<string, string | null>>;
+
+function withMarks(
+  cib: Cib,
+  { nodes }: Pick<RollingRun, "nodes">,
+  marksFor: (node: NodeName, state: XmlElement) => Marks,
+): Cib {
+  return nodes.reduce((document, { node }) => {
     const state = nodeState(document, node);
     if (state === null) return document;
-    const changed = Object.entries(marksOf(run, node, state)).filter(
+    const changed = Object.entries(marksFor(node, state)).filter(
       ([name, value]) => attribute(state, name) !== value,
     );
     if (changed.length === 0) return document;
@@ -28,11 +48,7 @@ export function withRunMarks(cib: Cib, run: RunPosition): Cib {
   }, cib);
 }
 
-function marksOf(
-  run: RunPosition,
-  node: NodeName,
-  state: XmlElement,
-): Readonly<Record<string, string | null>> {
+function marksOf(run: RunPosition, node: NodeName, state: XmlElement): Marks {
   if (!isOpenRun(run)) return { rolling: null, "rolling-home": null, "rolling-moves": null };
   const moves = (run.turn?.moves ?? []).filter((move) => move.node === node);
   return {

@@ -1,17 +1,18 @@
 /**
  * A rolling run takes the nodes down one at a time, to reboot or to test them (ADR 0040). The state
  * records how far the run has come. The DC decides what happens next: see the folder `rolling` of
- * @quorate/policy-engine.
+ * @quorate/policy-engine. A database run instead follows a list of steps: see run-work.ts.
  */
 import type { BootId, LogIndex, NodeName, ResourceId, WallMs } from "@quorate/core";
+import type { RunWork, Work, WorkMove } from "./run-work.ts";
 
-export const RUN_KINDS = ["reboot", "drill"] as const;
+export const RUN_KINDS = ["reboot", "drill", "database"] as const;
 export type RunKindName = (typeof RUN_KINDS)[number];
 
 /**
  * - `paused`: the node that is drained is finished, and no other node is begun.
  * - `halted`: something failed. The run waits to be resumed or aborted.
- * - `aborting`: aborted during a step, which has to end first.
+ * - `aborting`: aborted during a step, which has to end first. A database run undoes its steps.
  */
 export const RUN_STATES = [
   "running",
@@ -37,7 +38,7 @@ export const RUN_PHASES = [
 export type RunPhase = (typeof RUN_PHASES)[number];
 
 export const NODE_OUTCOMES = ["pending", "done", "skipped"] as const;
-export const TASK_ACTIONS = ["health", "needed", "hook", "reboot"] as const;
+export const TASK_ACTIONS = ["health", "needed", "hook", "reboot", "database"] as const;
 export type TaskAction = (typeof TASK_ACTIONS)[number];
 
 /** `no` is the answer of a task that asks a question: not healthy, or not needed. */
@@ -123,6 +124,8 @@ export interface RollingRun {
   readonly reports: readonly TaskReport[];
   /** Findings that only this kind of run understands. */
   readonly facts: Readonly<Record<string, string>>;
+  /** Null unless the kind is `database`. */
+  readonly work: RunWork | null;
 }
 
 /** The state of the run and the view on which a decision rests. It is void if either changes. */
@@ -140,6 +143,8 @@ export interface RunProgress {
   /** The node whose turn ends with this change. */
   readonly finished: RunNode | null;
   readonly facts: RollingRun["facts"];
+  /** Only in a database run. */
+  readonly move?: WorkMove;
 }
 
 export const RUN_CONTROLS = ["pause", "resume", "abort"] as const;
@@ -151,8 +156,15 @@ export type RunChange =
       readonly runKind: RunKindName;
       readonly options: RunOptions;
       readonly nodes: readonly NodeName[];
+      readonly work?: Work;
     }
-  | { readonly kind: "control"; readonly run: LogIndex; readonly control: RunControl }
+  | {
+      readonly kind: "control";
+      readonly run: LogIndex;
+      readonly control: RunControl;
+      /** For the abort of a database run: see `RunWork`. */
+      readonly isForced?: boolean;
+    }
   | RunProgress
   | {
       readonly kind: "report";
@@ -160,6 +172,8 @@ export type RunChange =
       /** Checked only for the outcome `started`, which is the permission to begin. */
       readonly basis: RunBasis;
       readonly report: TaskReport;
+      /** The findings of a database run's step. */
+      readonly facts?: RollingRun["facts"];
     };
 
 /** True if there is a run that has not ended. A paused or halted run has not. */
@@ -168,11 +182,18 @@ export function isOpenRun(run: Pick<RollingRun, "state"> | null): boolean {
 }
 
 /** Returns the run's name for messages, to follow "the". */
-export function runTitle({ kind }: Pick<RollingRun, "kind">): string {
+export function runTitle(run: Pick<RollingRun, "kind"> & { readonly work?: Work | null }): string {
+  const { kind, work } = run;
+  if (work) return `database ${work.verb} of ${work.database}`;
   return kind === "drill" ? "drill" : "rolling reboot";
 }
 
 /** Returns the command whose subcommands control the run. */
 export function runCommand({ kind }: Pick<RollingRun, "kind">): string {
-  return kind === "drill" ? "quorate drill" : "quorate rolling";
+  return `quorate ${kind === "reboot" ? "rolling" : kind}`;
+}
+
+/** Returns the command that shows the run. `quorate database status` shows databases instead. */
+export function runStatusCommand({ kind }: Pick<RollingRun, "kind">): string {
+  return `quorate ${kind === "drill" ? "drill" : "rolling"} status`;
 }

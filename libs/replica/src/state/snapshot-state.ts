@@ -12,6 +12,8 @@ import {
 } from "@quorate/core";
 import { NO_DRILLS, isEmpty } from "./drill-state.ts";
 import type { Replica } from "./replica.ts";
+import type { RollingRun } from "./rolling-run.ts";
+import type { RunWork } from "./run-work.ts";
 import { seedDeletions } from "./seed-deletions.ts";
 import { type StoredNotes, restoredNotes, storedNotes } from "./ledger-notes.ts";
 import { seedLedger } from "./seed-ledger.ts";
@@ -28,6 +30,9 @@ type Kept =
   | "transition"
   | "lastChange";
 type Listed = "nodes" | "cursors" | "decisions" | "displaced" | "failureRows" | "requests";
+
+/** `work` is absent unless the run is a database run, which needs feature level 10. */
+type StoredRun = Omit<RollingRun, "work"> & { readonly work?: RunWork };
 
 /** The replicated state as a snapshot stores it, using only JSON values. */
 export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
@@ -55,7 +60,7 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   /** Absent in snapshots from releases before 0.8.0. */
   readonly notes?: StoredNotes;
   /** Absent before the first rolling run. */
-  readonly run?: NonNullable<Replica["run"]>;
+  readonly run?: StoredRun;
   /** Absent before feature level 8. */
   readonly ledger?: {
     readonly holders: Entries<Replica["ledger"]["holders"]>;
@@ -112,13 +117,17 @@ export function captureState(replica: Replica): CapturedState {
     ...(cibHistory.length === 0 ? {} : { cibHistory: [...cibHistory] }),
     ...(stagedPatches.size === 0 ? {} : { stagedPatches: [...stagedPatches] }),
     ...(deletions.length === 0 || featureLevel < INTERLOCK_LEVEL ? {} : { deletions }),
-    ...(run === null ? {} : { run }),
+    ...(run === null ? {} : { run: storedRun(run) }),
     ...(featureLevel < INTERLOCK_LEVEL ? {} : { ledger }),
     notes: storedNotes(replica.notes),
     transition,
     lastChange,
     requests: [...replica.requests],
   };
+}
+
+function storedRun({ work, ...run }: RollingRun): StoredRun {
+  return work === null ? run : { ...run, work };
 }
 
 /** Replaces the replica's contents in place, because other objects hold references to it. */
@@ -130,7 +139,8 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
       `supports up to format ${formatAt(FEATURE_LEVEL)} and level ${FEATURE_LEVEL}: upgrade Quorate`;
     throw new QuorateError("QUORATE_WIRE_INVALID", message);
   }
-  const { founding = null, run = null } = state;
+  const { founding = null } = state;
+  const run = state.run ? { ...state.run, work: state.run.work ?? null } : null;
   const cib = makeCib(elementOf(state.cib));
   Object.assign(replica, {
     applied,

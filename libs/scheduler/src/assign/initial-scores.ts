@@ -17,12 +17,13 @@ import { addNodeScore, ban } from "../read/resources.ts";
 import { applyShutdownLocks } from "../read/shutdown-locks.ts";
 import type { ScoreTerm } from "../types.ts";
 import { addContainerCriteria } from "./remote-assignment.ts";
-import { applyRollingMoves } from "./rolling-placement.ts";
+import { applyRollingMoves, applyRollingStops } from "./rolling-placement.ts";
 
 export function applyCriteria(cluster: Cluster): void {
   applyShutdownLocks(cluster);
   applyLocations(cluster);
   applyRollingMoves(cluster);
+  applyRollingStops(cluster);
   for (const resource of cluster.resources)
     for (const leaf of leavesOf(resource)) addStickiness(cluster, leaf);
   const elsewhere = ban("location", "resource-discovery is exclusive to other nodes");

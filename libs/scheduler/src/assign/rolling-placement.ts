@@ -1,10 +1,10 @@
-/** The influence of a rolling run on the placement of resources other than clones and bundles. */
+/** The influence of a rolling run on the placement of resources. */
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
-import { currentNode } from "../model/resource.ts";
+import { cloneOf, currentNode } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
 import type { Node, Resource } from "../model/working-types.ts";
-import { addNodeScore } from "../read/resources.ts";
+import { addNodeScore, ban } from "../read/resources.ts";
 
 /** Adds the moves that the run orders. Like `resource move`, they cannot override a ban. */
 export function applyRollingMoves(cluster: Cluster): void {
@@ -15,6 +15,18 @@ export function applyRollingMoves(cluster: Cluster): void {
       const term = { source: "location", id: "rolling-run", score: INFINITY };
       addNodeScore(cluster, resource, index, { ...term, text: "a drill moves it there" });
     }
+  }
+}
+
+/** Keeps a database's clone off the node on which a database run works on its copy. */
+export function applyRollingStops(cluster: Cluster): void {
+  for (const { index, stoppedByRun } of cluster.nodes) {
+    if (stoppedByRun === null) continue;
+    const instance = cluster.allResources.find(({ configId }) => configId === stoppedByRun);
+    const clone = instance === undefined ? null : cloneOf(instance);
+    if (clone === null) continue;
+    const term = ban("database-run", "`quorate database` keeps it stopped there", "database-run");
+    addNodeScore(cluster, clone, index, term);
   }
 }
 

@@ -53,6 +53,8 @@ export interface Node {
   readonly stranded: Resource[];
   /** Null unless the node takes part in a rolling run. */
   rolling: RollingMarks | null;
+  /** The primitive whose clone a database run keeps off the node. */
+  stoppedByRun: string | null;
   /** True if the node has no `node_state` entry, so the cluster has never seen it. */
   unseen: boolean;
   /** The connection resource of a remote or guest node; null if none is configured. */

@@ -108,6 +108,7 @@ export function createNode(
     isFenceDue: false,
     stranded: [],
     rolling: null,
+    stoppedByRun: null,
     unseen: true,
     connection: null,
     requiresReset: false,
@@ -197,6 +198,7 @@ function readMemberState(cluster: Cluster, node: Node, entry: XmlElement): void 
   node.isRecordedByQuorate = entry.attributes["crm-debug-origin"] === "quorate";
   node.isFenceDue = entry.attributes[FENCE_DUE] === "true";
   node.rolling = readRollingMarks(entry);
+  node.stoppedByRun = entry.attributes["rolling-stop"] ?? null;
   node.standby = isTrue(node.attributes.get("standby")) || node.rolling?.isDrained === true;
   node.maintenance = isTrue(node.attributes.get("maintenance"));
   node.shutdown = askedToLeave(node);

@@ -98,6 +98,7 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
           world.copies.ask(node.name, peer, (answer) => process.do(() => onAnswer(answer))),
       }),
       rolling: {
+        helper: world.helpers.portsOf(node, (act) => process.do(act)),
         survey: (cib, onDone) => timers.after(5, () => onDone(surveyCluster(cib, timers.wallMs()))),
         // Simulated nodes lack no agent or device, and every resource may run on every node
         findObjections: (_node, onDone) => timers.after(5, () => onDone([])),

@@ -17,7 +17,7 @@ const EXCUSED: Readonly<Record<string, string>> = {
     Explain ListAgents DescribeAgent ResourceLog WhoAmI ListUsers PreviewAction PlanRun GetRun
     GetDrills GetDocument ListRecipients ListDeadLetters Describe Inspect Preflight PlanRecovery
     ListOperations DcWork Replication FindDevices PlanDiskAcceptance
-    ListFiles ReadFile ListSecrets ExportSecrets`,
+    ListFiles ReadFile ListSecrets ExportSecrets InspectDatabase`,
   "concerns only credentials, which neither the scheduler nor the DC reads": `PutUser RemoveUser
     CreateTicket OpenSession CloseSessions AskOwner ProveOwner Login Invite RotateKeys`,
   "concerns only events and their delivery": `CommitCursor RaiseAlarm TestRecipient TakeDeadLetters
@@ -28,6 +28,7 @@ const EXCUSED: Readonly<Record<string, string>> = {
   "faults/file-editors.ts changes files beside the site":
     "PushFile ShareFile RestoreFile ForgetFile",
   "faults/secret-editors.ts changes secrets beside the site": "SetSecret RemoveSecret",
+  "faults/database-operator.ts starts database runs": "StartDatabaseRun",
   "may lose acknowledged changes, and so has its own profile": "Recover",
   "only asks devices for their status, as the simulated device checks do": "RehearseFencing",
 };

@@ -17,6 +17,7 @@ import {
   turnFromProto,
   turnToProto,
 } from "./rolling-run.ts";
+import { workToProto } from "./run-work.ts";
 
 type Rolling = Extract<Command, { kind: "rolling" }>;
 type ChangeProto = NonNullable<RunChangedProto["change"]>;
@@ -44,18 +45,21 @@ function changeToProto(change: RunChange): ChangeProto {
   switch (change.kind) {
     case "start": {
       const { runKind: kind, options, nodes } = change;
-      return { $case: "start", value: { kind, options, nodes } };
+      const work = change.work ? workToProto(change.work) : null;
+      return { $case: "start", value: { kind, options, nodes, work } };
     }
-    case "control":
-      return { $case: "control", value: { run: change.run, control: change.control } };
+    case "control": {
+      const { run, control, isForced: force = false } = change;
+      return { $case: "control", value: { run, control, force } };
+    }
     case "progress": {
-      const { basis, state, reason, finished } = change;
+      const { basis, state, reason, finished, move = null } = change;
       const [turn, facts] = [change.turn && turnToProto(change.turn), mapToProto(change.facts)];
-      return { $case: "progress", value: { ...basis, state, reason, turn, finished, facts } };
+      return { $case: "progress", value: { ...basis, state, reason, turn, finished, facts, move } };
     }
     case "report": {
-      const { basis, task, report } = change;
-      return { $case: "report", value: { ...basis, task, report } };
+      const { basis, task, report, facts = {} } = change;
+      return { $case: "report", value: { ...basis, task, report, facts: mapToProto(facts) } };
     }
   }
 }
@@ -68,9 +72,15 @@ function changeFromProto({ $case: kind, value }: ChangeProto): RunChange {
         runKind: oneOf(RUN_KINDS, value.kind, at("start.kind")),
         options: optionsFromProto(present(value.options, at("start.options"))),
         nodes: value.nodes,
+        ...(value.work && { work: value.work }),
       };
     case "control":
-      return { kind, run: value.run, control: oneOf(RUN_CONTROLS, value.control, at("control")) };
+      return {
+        kind,
+        run: value.run,
+        control: oneOf(RUN_CONTROLS, value.control, at("control")),
+        ...(value.force && { isForced: true }),
+      };
     case "progress":
       return {
         kind,
@@ -80,6 +90,7 @@ function changeFromProto({ $case: kind, value }: ChangeProto): RunChange {
         turn: value.turn ? turnFromProto(value.turn) : null,
         finished: value.finished ? runNodeFromProto(value.finished) : null,
         facts: mapFromProto(value.facts),
+        ...(value.move && { move: { at: value.move.at, skipped: value.move.skipped ?? null } }),
       };
     case "report":
       return {
@@ -87,6 +98,7 @@ function changeFromProto({ $case: kind, value }: ChangeProto): RunChange {
         task: value.task,
         basis: { revision: value.revision, view: value.view },
         report: taskReportFromProto(present(value.report, at("report"))),
+        ...(value.facts.size > 0 && { facts: mapFromProto(value.facts) }),
       };
   }
 }

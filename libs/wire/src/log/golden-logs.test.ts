@@ -23,11 +23,16 @@ function replicaAfter({ nodes, emptyCib, entries }) {
   return replica;
 }
 
-/** No earlier release has the readings of plugs. */
+/** No earlier release has the readings of plugs, or database runs. */
 function earlierState(replica) {
   const { plugs, ...state } = plainState(replica);
   expect(plugs).toEqual({});
-  return state;
+  if (state.run === null) return state;
+  const { work, ...run } = state.run;
+  expect(work).toBeNull();
+  // The digests of replicas cover the snapshot's state, which must not differ by version
+  expect(stateOf(replica).run).toStrictEqual(run);
+  return { ...state, run };
 }
 
 function replay(log) {

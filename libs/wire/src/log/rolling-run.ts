@@ -29,6 +29,7 @@ import {
   present,
   text,
 } from "../wire-field.ts";
+import { runWorkFromProto, runWorkToProto } from "./run-work.ts";
 
 const inRun = fieldsOf("RollingRun");
 const inOptions = fieldsOf("RunOptions");
@@ -47,6 +48,7 @@ export function runToProto(run: RollingRun): RollingRunProto {
     endedAtMs: milliseconds(run.endedAtMs ?? 0, inRun("ended_at_ms")),
     turn: run.turn && turnToProto(run.turn),
     facts: mapToProto(run.facts),
+    work: run.work && runWorkToProto(run.work),
   };
 }
 
@@ -61,6 +63,7 @@ export function runFromProto(proto: RollingRunProto): RollingRun {
     turn: proto.turn ? turnFromProto(proto.turn) : null,
     reports: proto.reports.map(taskReportFromProto),
     facts: mapFromProto(proto.facts),
+    work: proto.work ? runWorkFromProto(proto.work) : null,
   };
 }
 

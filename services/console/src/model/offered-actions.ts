@@ -41,13 +41,14 @@ export function isOffered(
   }
 }
 
-/** A drill fences nodes, so only administrators may resume one. */
+/** Only administrators may resume a drill, which fences nodes, or control a database run. */
 export function isControlOffered(
   control: RunControl,
   kind: RollingRun["kind"],
   { methods, isAdministrator }: Pick<SessionInfo, "methods" | "isAdministrator">,
 ): boolean {
-  return control === "resume" && kind === "drill" ? isAdministrator : methods.includes(CONTROL_RUN);
+  const isReserved = kind === "database" || (control === "resume" && kind === "drill");
+  return isReserved ? isAdministrator : methods.includes(CONTROL_RUN);
 }
 
 function isEditOffered(edit: Edit, abilities: Abilities, resource: string | undefined): boolean {

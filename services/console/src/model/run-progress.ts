@@ -1,5 +1,5 @@
-/** Describes a rolling reboot or a drill, and the orders that it can take now. Pure. */
-import type { RollingRun, RunControl } from "@quorate/client";
+/** Describes a rolling run, and the orders that it can take now. Pure. */
+import type { RollingRun, RunControl, RunWork } from "@quorate/client";
 import type { Condition } from "./condition.ts";
 
 export interface RunProgress extends Condition {
@@ -7,9 +7,13 @@ export interface RunProgress extends Condition {
   readonly title: string;
   /** The command whose subcommands control the run. */
   readonly command: string;
+  readonly statusCommand: string;
   readonly isOpen: boolean;
   readonly controls: readonly RunControl[];
   readonly finishedCount: number;
+  /** A database run counts steps, and the others count nodes. */
+  readonly unit: "nodes" | "steps";
+  readonly totalCount: number;
   /** In the order of the run. */
   readonly nodes: readonly (Condition & { readonly node: string; readonly detail: string })[];
 }
@@ -35,11 +39,15 @@ const PHASES: Readonly<Record<NonNullable<RollingRun["turn"]>["phase"], string>>
 };
 
 export function progressOf(run: RollingRun): RunProgress {
+  if (run.work) return progressOfWork(run, run.work);
   const isDrill = run.kind === "drill";
   return {
     kind: run.kind,
     title: isDrill ? "Drill" : "Rolling reboot",
     command: isDrill ? "quorate drill" : "quorate rolling",
+    statusCommand: isDrill ? "quorate drill status" : "quorate rolling status",
+    unit: "nodes",
+    totalCount: run.nodes.length,
     ...STATES[run.state],
     isOpen: run.endedAtMs === null,
     finishedCount: run.nodes.filter(({ outcome }) => outcome !== "pending").length,
@@ -49,6 +57,33 @@ export function progressOf(run: RollingRun): RunProgress {
       detail:
         run.turn?.node === one.node && run.state !== "halted" ? run.turn.activity : one.detail,
     })),
+  };
+}
+
+function progressOfWork(
+  { kind, state, turn, endedAtMs, nodes }: RollingRun,
+  work: RunWork,
+): RunProgress {
+  const { controls, ...condition } = STATES[state];
+  const isOpen = endedAtMs === null;
+  const current = state === "halted" ? condition : ({ label: "Working", tone: "busy" } as const);
+  const other = isOpen ? ({ label: "Waiting", tone: "off" } as const) : condition;
+  return {
+    kind,
+    title: `Database ${work.verb} of ${work.database}`,
+    command: "quorate database",
+    statusCommand: "quorate rolling status",
+    ...condition,
+    isOpen,
+    controls: controls.filter((control) => control !== "pause"),
+    unit: "steps",
+    finishedCount: work.at,
+    totalCount: (work.isUndoing ? work.undo : work.steps).length,
+    nodes: nodes.map(({ node }) =>
+      turn?.node === node
+        ? { node, ...current, detail: turn.activity }
+        : { node, ...other, detail: work.results.findLast((one) => one.node === node)?.text ?? "" },
+    ),
   };
 }
 

@@ -18,6 +18,11 @@ const TEXTS: Readonly<Record<RunControl, readonly [label: string, effect: string
   ],
 };
 
+const DATABASE_EFFECTS: Readonly<Partial<Record<RunControl, string>>> = {
+  resume: "The run continues, and repeats the work that it had not finished.",
+  abort: "The step in progress is ended. Then the run undoes its steps, as far as it can.",
+};
+
 export function RunControls({ progress }: { progress: RunProgress }): VNode {
   const { session, overview, isDisconnected } = useCluster();
   const [asked, ask] = useState<RunControl | null>(null);
@@ -46,7 +51,8 @@ function Confirmation(props: {
   const { progress, control, onClose } = props;
   const dialog = useRef<HTMLDialogElement>(null);
   const [failure, setFailure] = useState("");
-  const [label, effect] = TEXTS[control];
+  const [label, usual] = TEXTS[control];
+  const effect = progress.kind === "database" ? DATABASE_EFFECTS[control] : usual;
   useLayoutEffect(() => dialog.current?.showModal(), []);
   const apply = (): Promise<void> =>
     post("run", { control }).then(

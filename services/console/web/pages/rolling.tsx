@@ -1,4 +1,4 @@
-/** The current or last rolling reboot or drill. */
+/** The current or last rolling reboot, drill or database run. */
 import type { RollingRun } from "@quorate/client";
 import type { VNode } from "preact";
 import { progressOf } from "../../src/model/run-progress.ts";
@@ -57,11 +57,11 @@ export function RunNotice(): VNode | null {
   const { data: run } = useRead("run", {}, { revision: useRunRevision() });
   const progress = run && progressOf(run);
   if (!progress?.isOpen) return null;
-  const { title, label, tone, finishedCount, nodes } = progress;
+  const { title, label, tone, finishedCount, totalCount, unit } = progress;
   return (
     <Notice tone={tone} title={`${title}: ${label.toLowerCase()}`}>
       <p>
-        {finishedCount} of {nodes.length} nodes finished. <a href="#/rolling">Show the progress</a>
+        {finishedCount} of {totalCount} {unit} finished. <a href="#/rolling">Show the progress</a>
       </p>
     </Notice>
   );
@@ -69,21 +69,22 @@ export function RunNotice(): VNode | null {
 
 function Run({ run }: { run: RollingRun }): VNode {
   const { id, by, startedAtMs, endedAtMs, options, reason } = run;
-  const { label, tone, command, finishedCount, nodes } = progressOf(run);
+  const { label, tone, statusCommand, finishedCount, totalCount, unit, nodes } = progressOf(run);
   const events = useRead("events", { type: `${EVENT_PREFIX}*` }, { revision: useRunRevision() });
   return (
     <>
       {reason && <Notice tone={tone} title={label} messages={[reason]} />}
       <Facts
         items={{
-          "Nodes finished": `${finishedCount} of ${nodes.length}`,
+          [unit === "nodes" ? "Nodes finished" : "Steps finished"]:
+            `${finishedCount} of ${totalCount}`,
           "Started by": by,
           Started: <Time atMs={startedAtMs} />,
           ...(endedAtMs !== null && { Ended: <Time atMs={endedAtMs} /> }),
           ...(options.hook && { Hook: options.hook }),
         }}
       />
-      <Section title="Nodes" actions={<Command line={`${command} status`} />}>
+      <Section title="Nodes" actions={<Command line={statusCommand} />}>
         <Table kind="run folding" columns={["Node", "State", "Details"]}>
           {nodes.map((one) => (
             <tr key={one.node}>

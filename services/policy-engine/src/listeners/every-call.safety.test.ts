@@ -174,6 +174,8 @@ test("each call is allowed only for the expected callers", async () => {
     RollingService StartRun: operator, administrator, node
     RollingService GetRun: observer, operator, administrator, node
     RollingService ControlRun: operator, administrator, node
+    RollingService StartDatabaseRun: administrator, node
+    RollingService InspectDatabase: administrator, node
     DrillService GetDrills: observer, operator, administrator, node
     DrillService ClearQuarantine: administrator, node
     SecretService SetSecret: administrator, node

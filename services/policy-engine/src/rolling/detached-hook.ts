@@ -1,7 +1,8 @@
 /**
  * Runs the hook of a rolling run apart from this process. A hook that upgrades Quorate restarts the
  * policy-engine, and a package manager must not lose its parent or its output because of that. The
- * next policy-engine finds the hook's result in the run directory.
+ * next policy-engine finds the hook's result in the run directory. The helper of a database run is
+ * started in the same way.
  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -19,6 +20,9 @@ export interface HookPaths {
 export interface HookStart {
   readonly id: number;
   readonly program: string;
+  readonly args?: readonly string[];
+  /** If true, a failure counts only once the rest of the process group has been ended too. */
+  readonly clearsGroup?: boolean;
   readonly env: Record<string, string>;
   readonly timeoutMs: number;
   /** True under systemd. */
@@ -26,6 +30,9 @@ export interface HookStart {
 }
 
 const POLL_MS = 250;
+/** A young hook is polled more often, so that the wait adds a small share to its duration. */
+const POLL_MS_MIN = 10;
+const POLL_SHARE = 0.05;
 const START_TIMEOUT_MS = 10_000;
 /** The time between SIGTERM and SIGKILL. */
 const KILL_AFTER_SECONDS = 30;
@@ -47,10 +54,10 @@ const KEEP_LOG = `keep_log() {
 }`;
 
 /**
- * Arguments: a marker, run directory, log file, id, seconds, program. The hook inherits neither our
- * niceness nor our protection from the OOM killer. The status is "timeout" only if the time has
- * passed, because a hook may exit with 124 itself. The end of the output is awaited only briefly,
- * because a daemon that the hook has started may keep it open.
+ * Arguments: a marker, run directory, log file, id, seconds, `clearsGroup`, and the command. The
+ * hook inherits neither our niceness nor our protection from the OOM killer. The status is "timeout"
+ * only if the time has passed, because a hook may exit with 124 itself. The end of the output is
+ * awaited only briefly, because a daemon that the hook has started may keep it open.
  */
 const SUPERVISOR = `shift
 ${KEEP_LOG}
@@ -60,12 +67,16 @@ fair="nice -n $((0 - $(nice)))"
 rm -f "$1/hook.pipe"; mkfifo -m 600 "$1/hook.pipe" || exit 1
 keep_log "$2" <"$1/hook.pipe" &
 keeper=$!
-$fair timeout -k ${KILL_AFTER_SECONDS} "$4" "$5" >"$1/hook.pipe" 2>&1 &
-group=$!; wait $group 2>/dev/null; code=$?
+(seconds=$4; shift 5; exec $fair timeout -k ${KILL_AFTER_SECONDS} "$seconds" "$@") >"$1/hook.pipe" 2>&1 &
+group=$!; echo "$3 $group" >"$1/hook.group"; wait $group 2>/dev/null; code=$?
+if [ "$5" = true ] && [ $code != 0 ] && kill -TERM -$group 2>/dev/null; then
+  for try in $(seq ${KILL_AFTER_SECONDS * 10}); do kill -0 -$group 2>/dev/null || break; sleep 0.1; done
+  kill -KILL -$group 2>/dev/null
+fi
 if [ $code = 124 ] || [ $code = 137 ]; then
   [ $(($(cut -d. -f1 /proc/uptime) - began)) -lt "$4" ] || { code=timeout; kill -KILL -$group 2>/dev/null; }
 fi
-for try in $(seq 20); do kill -0 $keeper 2>/dev/null || break; sleep 0.1; done
+for try in $(seq 100); do kill -0 $keeper 2>/dev/null || break; sleep 0.02; done
 echo "$3 $code" >"$1/hook.ended"`;
 /** Arguments: the supervisor, the command that starts it, and its arguments after the marker. */
 const LAUNCHER = `script=$1 runner=$2; shift 2
@@ -89,7 +100,9 @@ export async function startHook(paths: HookPaths, start: HookStart): Promise<voi
     paths.log,
     String(id),
     seconds,
+    String(start.clearsGroup === true),
     program,
+    ...(start.args ?? []),
   ];
   const args = ["-c", LAUNCHER, "quorate-hook", ...given];
   const options = { command: "/bin/sh", args, env, cwd: "/", timeoutMs: START_TIMEOUT_MS };
@@ -104,10 +117,40 @@ export async function awaitHook(
   id: number,
   signal: AbortSignal,
 ): Promise<number | "timeout" | "lost"> {
-  while (await isHookRunning(paths)) await sleep(POLL_MS, undefined, { signal });
+  const sinceMs = performance.now();
+  while (await isHookRunning(paths)) {
+    const pauseMs = Math.max(POLL_MS_MIN, (performance.now() - sinceMs) * POLL_SHARE);
+    await sleep(Math.min(POLL_MS, pauseMs), undefined, { signal });
+  }
   const ended = await readRecord(paths, "ended");
   if (ended?.id !== id) return "lost";
   return ended.value === "timeout" ? "timeout" : Number(ended.value);
+}
+
+/** Ends the hook, if one runs. `timeout` passes SIGTERM to its process group, and later SIGKILL. */
+export async function endHook(paths: HookPaths, signal: AbortSignal): Promise<void> {
+  const id = await lastHookId(paths);
+  while (id !== null && (await isHookRunning(paths)) && (await lastHookId(paths)) === id) {
+    const group = await readRecord(paths, "group");
+    if (group?.id === id) {
+      terminate(Number(group.value));
+      return void (await awaitHook(paths, id, signal));
+    }
+    await sleep(POLL_MS_MIN, undefined, { signal });
+  }
+}
+
+function terminate(pid: number): void {
+  try {
+    process.kill(pid, "SIGTERM");
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
+  }
+}
+
+/** Returns the id of the hook that was started last in this boot. */
+export async function lastHookId(paths: HookPaths): Promise<number | null> {
+  return (await readRecord(paths, "began"))?.id ?? null;
 }
 
 export async function isHookRunning(paths: HookPaths): Promise<boolean> {
@@ -124,7 +167,7 @@ export async function isHookRunning(paths: HookPaths): Promise<boolean> {
 
 async function readRecord(
   { run }: HookPaths,
-  name: "began" | "ended",
+  name: "began" | "group" | "ended",
 ): Promise<{ readonly id: number; readonly value: string } | null> {
   const text = await readFile(join(run, `hook.${name}`), "utf8").catch(() => "");
   const [, id, value] = /^(\d+) (\w+)\n$/.exec(text) ?? [];

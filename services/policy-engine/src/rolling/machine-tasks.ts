@@ -1,11 +1,11 @@
 /** Performs the tasks of a rolling run on this machine: hooks, health checks and the reboot. */
 import { existsSync } from "node:fs";
-import { open } from "node:fs/promises";
-import { type NodeName, SECRET_MASK, reasonOf } from "@quorate/core";
+import { type NodeName, reasonOf } from "@quorate/core";
 import type { TaskOrder, TaskResult } from "@quorate/policy-engine";
 import { runProcess } from "@quorate/runtime";
 import { type HookPaths, awaitHook, isHookRunning, startHook } from "./detached-hook.ts";
 import { type HookPlaces, findHealthHooks, findHook } from "./hook-files.ts";
+import { lastLine, masked, tailOf } from "./shown-output.ts";
 
 export interface MachineTaskParts {
   readonly node: NodeName;
@@ -36,19 +36,17 @@ export interface MachineTasks {
 
 const HEALTH_TIMEOUT_MS = 30_000;
 const NEEDED_TIMEOUT_MS = 300_000;
-const TAIL_BYTES = 4_096;
 const LINE_LENGTH_MAX = 200;
-const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+export const HOOK_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const OK: TaskResult = { outcome: "ok", detail: "" };
 
 export function createMachineTasks(parts: MachineTaskParts): MachineTasks {
   const { node, places, paths, machine } = parts;
-  const env = { PATH, HOME: "/root", LC_ALL: "C.UTF-8", CLUSTER_NODE: node };
+  const env = { PATH: HOOK_PATH, HOME: "/root", LC_ALL: "C.UTF-8", CLUSTER_NODE: node };
 
   /** Returns the last line, after a colon, as one short line without secrets. */
   function quoted(output: string): string {
-    const masked = parts.secrets().reduce((text, one) => text.replaceAll(one, SECRET_MASK), output);
-    const line = masked.trim().split("\n").at(-1)!.replaceAll(/\p{C}/gu, " ").trim();
+    const line = lastLine(masked(output, parts.secrets()));
     return line === "" ? "" : `: ${line.slice(0, LINE_LENGTH_MAX)}`;
   }
 
@@ -119,16 +117,4 @@ export function createMachineTasks(parts: MachineTaskParts): MachineTasks {
       }
     },
   };
-}
-
-async function tailOf(path: string): Promise<string> {
-  const file = await open(path).catch(() => null);
-  if (file === null) return "";
-  try {
-    const position = Math.max(0, (await file.stat()).size - TAIL_BYTES);
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(TAIL_BYTES), { position });
-    return buffer.toString("utf8", 0, bytesRead);
-  } finally {
-    await file.close();
-  }
 }

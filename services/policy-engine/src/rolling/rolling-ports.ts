@@ -6,15 +6,24 @@ import { acceptanceOf, blocksWork } from "@quorate/health";
 import {
   type BackgroundPorts,
   type Engine,
+  type HelperPorts,
   type Readiness,
   namesText,
   obstaclesToSpare,
 } from "@quorate/policy-engine";
-import { findShippedFiles, secretsOfNode, systemdPower } from "@quorate/runtime";
+import {
+  findShippedFiles,
+  findShippedProgram,
+  secretsOfNode,
+  serviceAddress,
+  systemdPower,
+} from "@quorate/runtime";
+import { sharedSecretsDirectory } from "@quorate/runtime/input";
 import type { Analyst } from "../analysis/analyst.ts";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import type { StartOptions } from "../startup/start-options.ts";
-import { type MachineTasks, createMachineTasks } from "./machine-tasks.ts";
+import { type HelperSite, createHelperPorts } from "./database-helper.ts";
+import { HOOK_PATH, type MachineTasks, createMachineTasks } from "./machine-tasks.ts";
 
 const HOOK_DIRECTORY = "/etc/quorate/hooks";
 const REBOOT_FLAG = "/run/reboot-required";
@@ -31,24 +40,51 @@ export function tasksOfThisMachine({ config, shutdown }: StartOptions): MachineT
     },
     paths: { run: config.paths.run, log: join(config.paths.data, "hook.log") },
     rebootFlag: REBOOT_FLAG,
-    isSystemdUnit: process.getuid?.() === 0 && existsSync("/run/systemd/system"),
+    isSystemdUnit: isSystemdUnit(),
     machine: systemdPower(config),
     secrets: () => secretsOfNode(config),
     signal: ending.signal,
   });
 }
 
+export function helperSite({ config, shutdown }: StartOptions): HelperSite {
+  const ending = new AbortController();
+  shutdown.on("wait for database helpers", () => ending.abort());
+  return {
+    node: config.node,
+    program: findShippedProgram("quorate-database"),
+    // The launcher needs a Node.js, which not every installation brings with it
+    env: { PATH: `${HOOK_PATH}:${dirname(process.execPath)}` },
+    socket: serviceAddress(config.paths.run, "policy-engine"),
+    secretsDirectory: sharedSecretsDirectory(config.paths.data),
+    secrets: () => secretsOfNode(config),
+    signal: ending.signal,
+  };
+}
+
+function helperPorts({ config }: StartOptions, site: HelperSite): HelperPorts {
+  const { run, data } = config.paths;
+  const paths = { run: join(run, "database-step"), log: join(data, "database-step.log") };
+  return createHelperPorts({ ...site, paths, hasOwnScope: isSystemdUnit() });
+}
+
+function isSystemdUnit(): boolean {
+  return process.getuid?.() === 0 && existsSync("/run/systemd/system");
+}
+
 export interface RollingParts {
+  readonly helper: HelperSite;
   readonly analyst: Analyst;
   readonly checkReadiness: CheckReadiness;
   readonly machineTasks: MachineTasks;
 }
 
 export function rollingPorts(
-  { log, shutdown }: StartOptions,
-  { analyst, checkReadiness, machineTasks }: RollingParts,
+  options: StartOptions,
+  { analyst, checkReadiness, machineTasks, helper }: RollingParts,
   engine: Pick<Engine, "replica">,
 ): BackgroundPorts["rolling"] {
+  const { log, shutdown } = options;
   let isStopped = false;
   shutdown.on("rolling ports", () => void (isStopped = true));
   function deliver<T>(work: Promise<T>, onDone: (result: T | null) => void): void {
@@ -59,6 +95,7 @@ export function rollingPorts(
     void work.catch(failed).then((result) => isStopped || onDone(result));
   }
   return {
+    helper: helperPorts(options, helper),
     survey: (cib, onDone) => deliver(analyst.run("survey", cib, null), onDone),
     findObjections(node, onDone) {
       const readiness = checkReadiness({ thorough: true });

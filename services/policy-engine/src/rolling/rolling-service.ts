@@ -1,7 +1,9 @@
 /** RollingService: predicts, starts, shows and controls rolling runs. */
 import { isRestricted } from "@quorate/access";
+import { isClusterStopRequested } from "@quorate/cib";
 import { type NodeName, QuorateError } from "@quorate/core";
 import {
+  DEFAULT_RUN_OPTIONS,
   type Engine,
   RUN_KIND_TABLE,
   type RunPlan,
@@ -19,15 +21,19 @@ import {
   type RunKindName,
   type RunOptions,
   isOpenRun,
-  runCommand,
+  nodesOfWork,
+  refusalOfWork,
+  runStatusCommand,
   runTitle,
 } from "@quorate/replica";
 import { type Clock, type Logger, type RpcService, rpcHandler } from "@quorate/runtime";
 import {
   type ControlRunRequestProto,
+  type InspectDatabaseRequestProto,
   type PlanRunRequestProto,
   type RollingServiceServer,
   RollingServiceService,
+  type StartDatabaseRunRequestProto,
   type StartRunRequestProto,
   runToProto,
 } from "@quorate/wire";
@@ -36,6 +42,7 @@ import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import type { NodeQueries } from "../bus/node-queries.ts";
 import type { Requests } from "../calls/submit-to-log.ts";
 import type { CallerOf } from "../listeners/access-guard.ts";
+import { inspectDatabase } from "./inspect-database-call.ts";
 import { objectionsTo, setupObjections } from "./rolling-ports.ts";
 
 export interface RollingServiceParts {
@@ -70,13 +77,11 @@ export function createRollingService(parts: RollingServiceParts): RpcService {
     return current();
   }
 
-  /** A drill fences nodes, which operators may not do. */
+  /** Operators may neither fence nodes, nor have the steps of a database run carried out. */
   function checkRight(kind: RunKindName, call: object): void {
-    if (kind === "drill" && callerOf !== undefined && isRestricted(replica.cib, callerOf(call)))
-      throw new QuorateError(
-        "QUORATE_FORBIDDEN",
-        "only administrators may start or resume a drill",
-      );
+    if (kind === "reboot" || !callerOf || !isRestricted(replica.cib, callerOf(call))) return;
+    const what = kind === "drill" ? "start or resume a drill" : "control a database run";
+    throw new QuorateError("QUORATE_FORBIDDEN", `only administrators may ${what}`);
   }
 
   async function plan(request: PlanRunRequestProto): Promise<RunPlan> {
@@ -108,6 +113,22 @@ export function createRollingService(parts: RollingServiceParts): RpcService {
     });
   }
 
+  async function startDatabase({ work, by }: StartDatabaseRunRequestProto): Promise<RunResponse> {
+    if (!work) throw new QuorateError("QUORATE_USAGE", "the request has no work");
+    await catchUp();
+    // A node of an earlier release could not even decode the entry
+    const refusal = refusalOfWork(replica, work);
+    if (refusal !== null) throw new QuorateError(refusal.code, refusal.message);
+    const nodes = nodesOfWork(work);
+    const witness = nodes.find((node) => !workingNodes(replica).includes(node));
+    if (witness !== undefined)
+      throw new QuorateError("QUORATE_USAGE", `${witness} is a witness, and runs no database`);
+    if (isClusterStopRequested(replica.cib))
+      throw new QuorateError("QUORATE_UNSAFE", "the cluster is stopped: start it first");
+    const options = DEFAULT_RUN_OPTIONS;
+    return submit(by, { kind: "start", runKind: "database", options, nodes, work });
+  }
+
   async function control(request: ControlRunRequestProto, call: object): Promise<RunResponse> {
     const order = RUN_CONTROLS.find((one) => one === request.control);
     if (order === undefined)
@@ -116,8 +137,9 @@ export function createRollingService(parts: RollingServiceParts): RpcService {
     const { run } = replica;
     if (run === null || !isOpenRun(run))
       throw new QuorateError("QUORATE_NOT_FOUND", "no run is in progress");
-    if (order === "resume") checkRight(run.kind, call);
-    return submit(request.by, { kind: "control", run: run.id, control: order });
+    if (order === "resume" || run.work !== null) checkRight(run.kind, call);
+    const isForced = request.force && run.work !== null;
+    return submit(request.by, { kind: "control", run: run.id, control: order, isForced });
   }
 
   const implementation: RollingServiceServer = {
@@ -125,6 +147,11 @@ export function createRollingService(parts: RollingServiceParts): RpcService {
     startRun: rpcHandler(start, log),
     getRun: rpcHandler(current, log),
     controlRun: rpcHandler(control, log),
+    startDatabaseRun: rpcHandler(startDatabase, log),
+    inspectDatabase: rpcHandler(
+      (request: InspectDatabaseRequestProto) => inspectDatabase(replica, parts.queries, request),
+      log,
+    ),
   };
   return { definition: RollingServiceService, implementation };
 }
@@ -169,7 +196,7 @@ async function planOf(parts: RollingServiceParts, asked: RunRequest): Promise<Ru
 function refusalOf({ replica, report }: RollingServiceParts["engine"]): string | null {
   const { run } = replica;
   if (run !== null && isOpenRun(run))
-    return `the ${runTitle(run)} that ${run.by} started has not ended: see \`${runCommand(run)} status\``;
+    return `the ${runTitle(run)} that ${run.by} started has not ended: see \`${runStatusCommand(run)}\``;
   if (workingNodes(replica).length < 2) return "a rolling run needs at least two nodes";
   const shortfall = firstShortfall(replica, unreachableNodes(replica, report));
   return shortfall === null ? null : `all nodes must be up: wait for ${shortfall}`;

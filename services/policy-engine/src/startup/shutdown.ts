@@ -13,6 +13,7 @@ const STOP_STEPS = [
   "replication checks",
   "rolling ports", // before the wait ends, so that its end is not reported as a failure
   "wait for hooks",
+  "wait for database helpers",
   "timers",
   "policy loop",
 ] as const;

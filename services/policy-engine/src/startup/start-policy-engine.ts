@@ -19,7 +19,8 @@ import { type Preflight, createPreflight } from "../node/preflight.ts";
 import { type FenceTestParts, checkAndRecord } from "../calls/fence-test-call.ts";
 import { resign } from "../leader/resign.ts";
 import { createRequests } from "../calls/submit-to-log.ts";
-import { tasksOfThisMachine } from "../rolling/rolling-ports.ts";
+import { createInspection } from "../rolling/database-inspection.ts";
+import { helperSite, tasksOfThisMachine } from "../rolling/rolling-ports.ts";
 import { createSchedulerClient } from "../scheduler/scheduler-client.ts";
 import { ownSecrets } from "../secrets/node-secrets.ts";
 import { findSecretLacks } from "../secrets/secret-readiness.ts";
@@ -111,6 +112,8 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
   const files = startSharedFiles(options, engine, requests);
   const nodeChecks = startNodeChecks(options, engine, () => started.tasks.attributes);
   const machineTasks = tasksOfThisMachine(options);
+  const helper = helperSite(options);
+  const inspectDatabase = createInspection(helper);
   const readCopies = createCopyReader(options, engine);
   const ofFiles = (): Parameters<typeof fileStates>[0] => ({
     node: config.node,
@@ -130,6 +133,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
         return { $case, value: (await files.local.whyUnwritable({ ...value, content: "" })) ?? "" };
       if ($case === "dcWork") return { $case, value: dcWorkToProto(engine.dcWork) };
       if ($case === "replication") return { $case, value: JSON.stringify(await readCopies()) };
+      if ($case === "database") return { $case, value: await inspectDatabase(value) };
       if ($case === "secrets") {
         const parts = { data: config.paths.data, engine, copies: started.tasks.secrets };
         return { $case, value: JSON.stringify(await ownSecrets(value, parts)) };
@@ -183,7 +187,12 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     checkReadiness,
     checkCopies,
   };
-  const started = startTasks(options, { ...shared, machineTasks, patrol: localServices.patrol });
+  const started = startTasks(options, {
+    ...shared,
+    machineTasks,
+    helper,
+    patrol: localServices.patrol,
+  });
   await serveApi(options, { ...shared, ...started, requests, decisions, preflight, keys });
   const metricsListener = await metrics?.open(
     started.status,

@@ -1,6 +1,6 @@
 /** A rolling run, and its plan, as text. */
 import type { PlannedMove, PlannedTurn, RollingRun, RunPlan } from "@quorate/client";
-import { isOpenRun, runCommand, runTitle } from "@quorate/replica";
+import { type StepResult, isOpenRun, runCommand, runTitle } from "@quorate/replica";
 import { localMomentText, spanText } from "@quorate/terminal";
 
 export function renderPlan({ turns }: RunPlan): readonly string[] {
@@ -22,6 +22,7 @@ export function renderRun(run: RollingRun, nowMs: number): readonly string[] {
   const { hook, ifNeeded } = run.options;
   const options = [...(hook === "" ? [] : [`hook ${hook}`]), ...(ifNeeded ? ["if needed"] : [])];
   const started = `Started by ${run.by}, ${localMomentText(run.startedAtMs, nowMs)}`;
+  if (run.work !== null) return [stateText(run), started, ...workText(run), ...adviceOf(run)];
   const width = Math.max(...run.nodes.map(({ node }) => node.length));
   return [
     stateText(run),
@@ -29,6 +30,24 @@ export function renderRun(run: RollingRun, nowMs: number): readonly string[] {
     ...run.nodes.map(({ node }) => `  ${node.padEnd(width)}  ${nodeText(run, node)}`),
     ...adviceOf(run),
   ];
+}
+
+function workText(run: RollingRun): readonly string[] {
+  const { turn, state } = run;
+  const { at, isUndoing, steps, undo, resultCount } = run.work!;
+  const position = isUndoing
+    ? `undo step ${at + 1} of ${undo.length}`
+    : `step ${at + 1} of ${steps.length}`;
+  const text = `${state === "halted" ? "halted in " : ""}${position}: ${turn?.activity}`;
+  const current = turn === null ? [] : [{ node: turn.node, text }];
+  return resultLines(run, resultCount, ...current).map((line) => `  ${line}`);
+}
+
+/** Returns the last `count` results of a database run, and then `more`, each after its node. */
+export function resultLines(run: RollingRun, count: number, ...more: StepResult[]): string[] {
+  const width = Math.max(...run.nodes.map(({ node }) => node.length));
+  const results = count > 0 ? run.work!.results.slice(-count) : [];
+  return [...results, ...more].map(({ node, text }) => `${node.padEnd(width)}  ${text}`);
 }
 
 export function stateText(run: RollingRun): string {
@@ -41,6 +60,7 @@ export function stateText(run: RollingRun): string {
     case "halted":
       return `${title} has HALTED: ${run.reason}`;
     case "aborting":
+      if (run.work !== null) return `${title} was ${run.reason}, and is being undone`;
       return `${title} was ${run.reason}, and ends after the current step on ${run.turn?.node}`;
     case "aborted":
       return `${title} was ${run.reason}`;
@@ -62,6 +82,11 @@ export function adviceOf(run: RollingRun): readonly string[] {
   const command = runCommand(run);
   if (run.state === "paused") return [`To continue: ${command} resume`];
   if (run.state !== "halted") return [];
+  if (run.work?.isUndoing)
+    return [
+      `After fixing the cause: ${command} abort`,
+      `To skip what cannot be undone: ${command} abort --force`,
+    ];
   const lifts = run.turn?.isDrained === true ? `, and put ${run.turn.node} back into service` : "";
   return [`After fixing the cause: ${command} resume`, `To give up${lifts}: ${command} abort`];
 }

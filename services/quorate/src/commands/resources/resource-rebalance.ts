@@ -25,7 +25,7 @@ import {
   wouldRevert,
   planTransition,
 } from "@quorate/policy-engine";
-import { isOpenRun, runCommand, runTitle } from "@quorate/replica";
+import { isOpenRun, runStatusCommand, runTitle } from "@quorate/replica";
 import { type ClusterState, readState } from "@quorate/scheduler";
 import type { Command } from "commander";
 import { dcWorkOf, factsOf, planIntents } from "../../targets/local-host.ts";
@@ -196,7 +196,7 @@ async function refuseOtherWork(client: QuorateClient, cib: Cib, nowMs: number): 
   }
   const run = await client.getRun();
   if (run === null || !isOpenRun(run)) return;
-  const message = `the ${runTitle(run)} has not ended. See \`${runCommand(run)} status\``;
+  const message = `the ${runTitle(run)} has not ended. See \`${runStatusCommand(run)}\``;
   throw new CommandFailure(EXIT.unsafe, message);
 }
 

@@ -3,18 +3,25 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import type { RollingRun } from "@quorate/client";
 import { isQuorateError } from "@quorate/core";
-import { isOpenRun, runCommand, runTitle } from "@quorate/replica";
+import { isOpenRun, runStatusCommand, runTitle } from "@quorate/replica";
 import { adviceOf, nodeText, stateText } from "../../output/render-run.ts";
+import { workLines } from "./work-lines.ts";
 
 const POLL_MS = 200;
+const WORK_POLL_MS = 100;
 
-/** Returns the exit code: 0 only if the run has completed. */
-export async function followRun(cli: Cli, first: RollingRun): Promise<number> {
+/** Returns the exit code: 0 only if the run ends in the state `goal`. */
+export async function followRun(
+  cli: Cli,
+  first: RollingRun,
+  goal: "completed" | "aborted" = "completed",
+): Promise<number> {
   const stop = new AbortController();
   const forget = cli.environment.onInterrupt(() => stop.abort());
-  const later = `\`${runCommand(first)} status\``;
+  const later = `\`${runStatusCommand(first)}\``;
   try {
     let run = first;
+    const linesOfWork = first.work ? workLines(first) : null;
     while (isOpenRun(run) && run.state !== "halted") {
       const next = await nextState(cli, run, stop.signal);
       if (next === null) {
@@ -23,12 +30,15 @@ export async function followRun(cli: Cli, first: RollingRun): Promise<number> {
       }
       if (next.id !== run.id)
         throw new CommandFailure(EXIT.error, `another run has begun meanwhile: see ${later}`);
-      for (const line of changesOf(run, next)) cli.printLine(`${clockText(new Date())} ${line}`);
+      const lines =
+        linesOfWork?.(next, performance.now()) ??
+        changesOf(run, next).map((line) => `${clockText(new Date())} ${line}`);
+      for (const line of lines) cli.printLine(line);
       run = next;
     }
     for (const line of adviceOf(run)) cli.printLine(line);
     cli.note({ run });
-    return run.state === "completed" ? EXIT.ok : EXIT.error;
+    return run.state === goal ? EXIT.ok : EXIT.error;
   } finally {
     forget();
   }
@@ -37,10 +47,11 @@ export async function followRun(cli: Cli, first: RollingRun): Promise<number> {
 /** Waits for a newer state, also while the node that answers reboots. Null if interrupted. */
 async function nextState(cli: Cli, run: RollingRun, stop: AbortSignal): Promise<RollingRun | null> {
   let answeredMs = performance.now();
+  if (run.work) await sleep(WORK_POLL_MS);
   while (!stop.aborted) {
     try {
       const found = await (await cli.client()).getRun();
-      if (found !== null && found.revision > run.revision) return found;
+      if (found !== null && isNews(found, run)) return found;
       answeredMs = performance.now();
     } catch (error) {
       const isPassing = isQuorateError(error) && error.code !== "QUORATE_FORBIDDEN";
@@ -49,6 +60,12 @@ async function nextState(cli: Cli, run: RollingRun, stop: AbortSignal): Promise<
     await sleep(POLL_MS);
   }
   return null;
+}
+
+/** The progress and the results of a database run's step do not change the revision. */
+function isNews(found: RollingRun, run: RollingRun): boolean {
+  if (found.revision !== run.revision || !found.work) return found.revision > run.revision;
+  return found.work.resultCount >= run.work!.resultCount;
 }
 
 function changesOf(before: RollingRun, run: RollingRun): readonly string[] {

@@ -17,6 +17,7 @@ const STARTED = {
   reason: "",
   nodes: [PENDING],
   turn: null,
+  work: null,
 };
 const DRAINING = {
   ...STARTED,

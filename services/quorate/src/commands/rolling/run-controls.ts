@@ -8,6 +8,7 @@ import {
   withOutputAs,
 } from "@quorate/cli";
 import type { RollingRun, RunControl, RunRequest } from "@quorate/client";
+import { QuorateError } from "@quorate/core";
 import { type Command, InvalidArgumentError } from "commander";
 import { adviceOf, renderRun, stateText } from "../../output/render-run.ts";
 import { followRun } from "./follow-run.ts";
@@ -59,13 +60,42 @@ export function addRunControls(parent: Command, cli: Cli): void {
   for (const control of ["pause", "resume", "abort"] as const) {
     const command = parent.command(control).description(CONTROLS[control]);
     if (control === "resume") command.option("--detach", DETACH);
-    addChangeAction(cli, command, async (on, { detach }: RunFlags) => {
-      const run = await (await on.client()).controlRun({ control, by: on.environment.user });
-      for (const line of [stateText(run), ...adviceOf(run)]) on.printLine(line);
-      on.note({ run });
-      return control === "resume" && detach !== true ? followRun(on, run) : EXIT.ok;
+    addChangeAction(cli, command, (on, flags: ControlFlags) => controlRun(on, control, flags));
+  }
+}
+
+/** Adds `resume` and `abort`, which act only on a database run. */
+export function addDatabaseRunControls(parent: Command, cli: Cli): void {
+  const commands = {
+    resume: parent.command("resume").description("continue a database command that has halted"),
+    abort: parent
+      .command("abort")
+      .description("end a database command, and undo its steps")
+      .option("--force", "skip the undo steps that fail, or whose node is down"),
+  };
+  for (const control of ["resume", "abort"] as const) {
+    const command = commands[control].option("--detach", DETACH);
+    addChangeAction(cli, command, async (on, flags: ControlFlags) => {
+      const run = await (await on.client()).getRun();
+      if (!run?.work) throw new QuorateError("QUORATE_NOT_FOUND", "no database run is in progress");
+      return controlRun(on, control, flags);
     });
   }
+}
+
+interface ControlFlags {
+  readonly detach?: true;
+  readonly force?: true;
+}
+
+async function controlRun(cli: Cli, control: RunControl, flags: ControlFlags): Promise<number> {
+  const request = { control, by: cli.environment.user, force: flags.force === true };
+  const run = await (await cli.client()).controlRun(request);
+  for (const line of [stateText(run), ...adviceOf(run)]) cli.printLine(line);
+  cli.note({ run });
+  if (flags.detach) return EXIT.ok;
+  if (run.work?.isUndoing) return followRun(cli, run, "aborted");
+  return control === "resume" ? followRun(cli, run) : EXIT.ok;
 }
 
 interface StatusFlags {
