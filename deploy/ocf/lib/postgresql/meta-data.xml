@@ -65,10 +65,26 @@ A standby that lags more gets a negative score. 0 means no limit.
     </parameter>
     <parameter name="archive_wait" unique="0">
       <longdesc lang="en">
-A stop ends the archiver when it has archived no segment for this many seconds.
+A stop ends the archiver when it has archived no segment for this many seconds. The remaining
+segments are kept beside the data directory, and archived later.
       </longdesc>
       <shortdesc lang="en">Longest wait for the archive, in seconds</shortdesc>
       <content type="integer" default="10"/>
+    </parameter>
+    <parameter name="archive_space" unique="0">
+      <longdesc lang="en">
+WAL beyond this limit is given up, which leaves a gap in the archive. 0 means a quarter of the disk.
+      </longdesc>
+      <shortdesc lang="en">Most unarchived WAL that is kept, in MiB</shortdesc>
+      <content type="integer" default="0"/>
+    </parameter>
+    <parameter name="readable_attribute" unique="0">
+      <longdesc lang="en">
+A transient node attribute for the location rule of a read-only address. It is 2 on a current
+standby and 1 on the primary. Other nodes do not have it.
+      </longdesc>
+      <shortdesc lang="en">Attribute of the servers that readers may use</shortdesc>
+      <content type="string"/>
     </parameter>
     <parameter name="rewind" unique="0">
       <longdesc lang="en">

@@ -97,14 +97,18 @@ await() {
 # failure: it continues after the start.
 start_standby() {
   local options
+  keep_wal_before_start
   as_owner touch "$data/standby.signal" || return
   launch || { has_no_processes && options=$(raised_limits) && launch "$options"; }
 }
 
 # launch [OPTIONS]
 launch() {
+  local options=$start_opts${1:-} shared
+  find_shared_wal
+  ((${#shared[@]} == 0)) || options+=" -c wal_recycle=off"
   has_processes || as_owner rm -f "$data/postmaster.pid"
-  as_owner "$bindir/pg_ctl" -s -D "$pgdata" -o "$start_opts${1:-}" -w -t $LAUNCH_S start && return
+  as_owner "$bindir/pg_ctl" -s -D "$pgdata" -o "$options" -w -t $LAUNCH_S start && return
   await $((timeout_s / 4 - LAUNCH_S)) has_launch_ended
   is_recovering || is_accepting
 }
@@ -145,7 +149,7 @@ is_archiver_stuck() {
   ((SECONDS >= archive_changed_s + ARCHIVE_S)) || has_archive_command_hung || return
   [[ $(limit_s=$READ_S control 'Database cluster state') == 'shut down' ]] || return
   for name in $(list_processes); do ! grep -qs walsender "/proc/$name/cmdline" || return; done
-  echo "No WAL was archived for $ARCHIVE_S s. The archive may have a gap: take a base backup" >&2
+  echo "No WAL was archived for $ARCHIVE_S s. The rest is kept, and archived later" >&2
 }
 
 has_shut_down() {
