@@ -79,6 +79,7 @@ export {
   promotionFindings,
   promotionStates,
 } from "./replication/promotion-proof.ts";
+export { bytesText } from "./replication/bytes-text.ts";
 export { isSameCopy, replicatedPrimitives, runningCopies } from "./replication/running-copies.ts";
 export { type Switchover, switchoverFindings, switchoversIn } from "./replication/switchovers.ts";
 export type { CopyId, ReplicatingAgent, RunningCopy } from "./replication/running-copies.ts";

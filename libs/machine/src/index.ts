@@ -18,4 +18,5 @@ export { addedPvfs2Faults } from "./inspect-pvfs2.ts";
 export { resolveIpv4 } from "./resolve-host-names.ts";
 export { absentDevices } from "./inspect-block-devices.ts";
 export { INVENTORY_MS, diskInventory } from "./inspect-disk-inventory.ts";
+export { addressFacts, interfaceFacts } from "./inspect-ip-addresses.ts";
 export { findBootStarts } from "./inspect-boot.ts";

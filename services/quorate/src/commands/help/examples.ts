@@ -212,6 +212,21 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "pvfs2 acknowledge": { lines: ["server1_daemon"] },
   "pvfs2 replace-storage": { lines: ["server1_daemon"] },
 
+  "database create": {
+    lines: [
+      "shop --address 10.0.0.100/24 --read-address 10.0.0.101",
+      "shop --address 10.0.0.100/24 --adopt 15/main --from node1",
+    ],
+  },
+  "database set": { lines: ["shop max_connections=300", "shop --access pg_hba.conf"] },
+  "database restart": { lines: ["shop"] },
+  "database add-node": { lines: ["shop node4"] },
+  "database remove-node": { lines: ["shop node4"] },
+  "database recopy": { lines: ["shop node3"] },
+  "database restore": { lines: ["shop --from node1"] },
+  "database resume": { lines: [""] },
+  "database abort": { lines: ["", "--force"] },
+
   "drill start": { lines: ["--dry-run", "--yes --detach"] },
   "drill status": { lines: ["", "--follow"] },
   "drill pause": { lines: [""] },

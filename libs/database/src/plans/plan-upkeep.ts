@@ -1,0 +1,234 @@
+/** Plans the runs on a database that exists: restart, recopy, restore, add-node and remove-node. */
+import type { NodeName } from "@quorate/core";
+import type { Database } from "../find-database.ts";
+import type { CopyStatus } from "../host.ts";
+import type { AddNodeJob } from "../job.ts";
+import { recordedSystem } from "../record.ts";
+import type { PlaceSurvey } from "../survey.ts";
+import {
+  type SurveyedNode,
+  differences,
+  displacedOn,
+  missingLocales,
+  placeRefusals,
+} from "./node-refusals.ts";
+import { COPY_MS, type Plan, type StepDraft, refused, workOf } from "./planned-steps.ts";
+
+export interface Situation {
+  readonly id: string;
+  readonly database: Database;
+  /** The nodes that have a copy, online or not. */
+  readonly nodes: readonly NodeName[];
+  /** An entry for each of those that is online. */
+  readonly copies: readonly CopyStatus[];
+}
+
+type Managed = NonNullable<Database["managed"]>;
+
+/** Restarts the standbys first, and then the primary, whose role moves once. */
+export function planRestart(situation: Situation, only: NodeName | null): Plan {
+  const { nodes, copies } = situation;
+  const primary = primaryOf(situation);
+  const reasons = [...requirePrimary(situation), ...requireCopy(situation, only)];
+  for (const node of nodes)
+    if (!copies.some((one) => one.node === node && one.role !== "stopped"))
+      reasons.push(`the copy on ${node} is not running, so no other can be spared`);
+  if (reasons.length > 0 || primary === undefined) return refused(reasons);
+  const order = only === null ? [...nodes.filter((node) => node !== primary), primary] : [only];
+  const steps = order.flatMap((node): StepDraft[] => [
+    { node, action: "await-spare", text: "checking the other copies", isResumePoint: true },
+    { node, action: "stop", text: "stopping the server", stopsCopy: true },
+    awaitCurrent(node),
+  ]);
+  return workOf({ ...commonOf(situation), verb: "restart" }, { needs: nodes, steps });
+}
+
+export interface RecopyRequest {
+  readonly node: NodeName;
+  readonly place: PlaceSurvey;
+  /** The standbys that are current. */
+  readonly current: readonly NodeName[];
+  readonly isNewDisk: boolean;
+}
+
+export function planRecopy(situation: Situation, request: RecopyRequest): Plan {
+  const { node, place, current, isNewDisk } = request;
+  const { name, server, record, managed } = situation.database;
+  const primary = primaryOf(situation);
+  const reasons = [...requirePrimary(situation), ...requireCopy(situation, node)];
+  if (node === primary) reasons.push(`${node} has the primary. Move that role first`);
+  if (current.includes(node) && current.length <= Number(record["acks"] ?? 0))
+    reasons.push(`commits need the standby on ${node}, which is current. Repair the others first`);
+  if (!isNewDisk) reasons.push(...diskRefusals(node, place));
+  if ((place.data?.length ?? 0) === 0) {
+    const remedy =
+      managed === null ? "copy it by hand" : `use \`quorate database add-node ${name} ${node}\``;
+    reasons.push(`${node} has no data in ${server.dataDirectory}. Mount its disk, or ${remedy}`);
+  }
+  if (reasons.length > 0 || primary === undefined) return refused(reasons);
+  const steps = [recopyStep(node, primary), awaitCurrent(node)];
+  return workOf({ ...commonOf(situation), verb: "recopy" }, { needs: [node, primary], steps });
+}
+
+export function planRestore(situation: Situation, request: Omit<RecopyRequest, "current">): Plan {
+  const { node: source, place, isNewDisk } = request;
+  const { database, nodes, copies } = situation;
+  const { server, record, managed, clone } = database;
+  const reasons = requireCopy(situation, source);
+  if (place.data?.includes("recovery.signal") !== true) {
+    reasons.push(
+      `${server.dataDirectory} on ${source} has no recovery.signal. Stop the database with ` +
+        `\`quorate resource disable ${clone}\`, and restore the backup there`,
+    );
+  } else if (copies.some(({ node, role }) => node === source && role !== "stopped")) {
+    reasons.push(`the server on ${source} is running. Stop it, and restore the backup again`);
+  }
+  const system = place.system === null ? undefined : recordedSystem(place.system);
+  if (system !== undefined && system !== (record["system"] ?? system))
+    reasons.push(`the backup on ${source} is of another database. Use \`create --adopt\` for it`);
+  if (!isNewDisk) reasons.push(...diskRefusals(source, place));
+  if (reasons.length > 0) return refused(reasons);
+  const online = copies.map(({ node }) => node);
+  const own = (action: string, text: string): StepDraft => ({ node: source, action, text });
+  const steps = [
+    own("stop-all", "stopping all copies"),
+    { ...own("recover", "recovering the backup"), timeoutMs: COPY_MS },
+    { ...own("record", "recording it as the database"), isResumePoint: true },
+    { ...own("start", "starting it as the primary"), isResumePoint: true },
+    ...online
+      .filter((node) => node !== source)
+      .flatMap((node) => [recopyStep(node, source), awaitCurrent(node)]),
+  ];
+  const job = { ...commonOf(situation), nodes: online, source, isManaged: managed !== null };
+  const notes = nodes
+    .filter((node) => !online.includes(node))
+    .map((node) => `${node} is offline. Its copy is replaced when it returns, and kept.`);
+  const undo = [own("undo", "stopping the recovery")];
+  return workOf({ ...job, verb: "restore" }, { needs: online, steps, undo, notes });
+}
+
+export interface AddNodeRequest {
+  readonly target: SurveyedNode;
+  readonly primary: SurveyedNode;
+  readonly locales: readonly string[];
+  /** The room that the copy needs. */
+  readonly bytes: number;
+  readonly isNewDisk: boolean;
+}
+
+export function planAddNode(situation: Situation, managed: Managed, request: AddNodeRequest): Plan {
+  const { target, primary, locales, bytes, isNewDisk } = request;
+  const { node, place, machine } = target;
+  const { server, address } = managed;
+  const { name, record } = situation.database;
+  const isNew = !managed.nodes.includes(node);
+  const isOwn = place.system !== null && recordedSystem(place.system) === record["system"];
+  if (isOwn && !isNew)
+    return refused([
+      `${node} has a copy. To replace it: \`quorate database recopy ${name} ${node}\``,
+    ]);
+  // A node that was removed has left its copy, which is kept aside
+  const judged = isOwn ? { ...target, place: { ...place, data: null } } : target;
+  const reasons = [
+    ...differences(target, primary, server),
+    ...missingLocales(target, locales),
+    ...placeRefusals(judged, server, bytes),
+    ...(isNewDisk ? [] : diskRefusals(node, place)),
+  ];
+  if (reasons.length > 0) return refused(reasons);
+  const displaced = isOwn ? undefined : displacedOn(machine, server);
+  const job: AddNodeJob = {
+    ...commonOf(situation),
+    verb: "add-node",
+    server,
+    nodes: isNew ? [...managed.nodes, node] : managed.nodes,
+    node,
+    isNew,
+    address,
+    source: primary.node,
+    sourceAddress: address,
+    displaced: displaced === undefined ? {} : { [node]: displaced },
+  };
+  const reloads = reloadSteps(situation, node);
+  const steps = [
+    { ...recopyStep(node, primary.node), action: "copy" },
+    ...(isNew ? [{ node, action: "list", text: "naming it as a standby" }, ...reloads] : []),
+    { node, action: "admit", text: "admitting it", stopsCopy: true },
+    awaitCurrent(node),
+  ];
+  const undo = [
+    ...(isNew ? [excludeStep(primary.node, node), ...reloads] : []),
+    { node, action: "discard", text: "removing the unfinished copy" },
+  ];
+  return workOf(job, { needs: [node, ...reloads.map((one) => one.node)], steps, undo });
+}
+
+export function planRemoveNode(situation: Situation, managed: Managed, node: NodeName): Plan {
+  const nodes = managed.nodes.filter((one) => one !== node);
+  const reloads = reloadSteps(situation, node);
+  const reasons = requireCopy(situation, node);
+  if (node === primaryOf(situation)) reasons.push(`${node} has the primary. Move that role first`);
+  if (nodes.length < 2) reasons.push("the database needs at least two nodes");
+  if (reloads.length === 0) reasons.push("no other node of the database is online");
+  if (reasons.length > 0) return refused(reasons);
+  const job = { ...commonOf(situation), server: managed.server, nodes, node };
+  const steps = [excludeStep(reloads[0]!.node, node), ...reloads];
+  const isFragile = nodes.length === 2 && situation.database.record["acks"] !== "0";
+  const notes = isFragile ? ["With two nodes, commits stop while either is down."] : [];
+  const needs = reloads.map((one) => one.node);
+  return workOf({ ...job, verb: "remove-node" }, { needs, steps, notes });
+}
+
+/** A copy under a missing mount would be hidden later by the disk's older one. */
+function diskRefusals(node: NodeName, { disk, recordedDisk }: PlaceSurvey): string[] {
+  if (recordedDisk === null || recordedDisk === disk) return [];
+  return [
+    `the data of ${node} belongs on ${recordedDisk}, but would be on ${disk}. Mount that disk, ` +
+      "or confirm its replacement with --new-disk",
+  ];
+}
+
+function commonOf({
+  id,
+  database,
+  nodes,
+}: Situation): Pick<Situation, "id" | "nodes"> & Pick<Database, "name" | "clone" | "server"> {
+  const { name, clone, server } = database;
+  return { id, name, clone, server, nodes };
+}
+
+export function primaryOf({ copies }: Pick<Situation, "copies">): NodeName | undefined {
+  return copies.find(({ role }) => role === "primary")?.node;
+}
+
+function requirePrimary(situation: Situation): string[] {
+  const { name } = situation.database;
+  return primaryOf(situation) === undefined
+    ? [`${name} has no primary: see \`quorate health\``]
+    : [];
+}
+
+function requireCopy({ database, nodes }: Situation, node: NodeName | null): string[] {
+  return node === null || nodes.includes(node) ? [] : [`${database.name} has no copy on ${node}`];
+}
+
+function recopyStep(node: NodeName, source: NodeName): StepDraft {
+  const text = `copying the data from ${source}`;
+  return { node, action: "recopy", text, stopsCopy: true, isResumePoint: true, timeoutMs: COPY_MS };
+}
+
+function awaitCurrent(node: NodeName): StepDraft {
+  return { node, action: "await-current", text: "starting the server", isResumePoint: true };
+}
+
+function excludeStep(performer: NodeName, node: NodeName): StepDraft {
+  return { node: performer, action: "exclude", text: `taking ${node} out of the database` };
+}
+
+/** The primary comes last, so that no successor has an older list of standbys than it had. */
+function reloadSteps({ copies }: Situation, except: NodeName): readonly StepDraft[] {
+  return copies
+    .filter(({ node }) => node !== except)
+    .toSorted((a, b) => Number(a.role === "primary") - Number(b.role === "primary"))
+    .map(({ node }) => ({ node, action: "reload", text: "reloading the settings" }));
+}

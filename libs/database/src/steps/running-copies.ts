@@ -1,0 +1,76 @@
+/** Waits for the copies that the cluster runs, and replaces one of them. */
+import type { NodeName } from "@quorate/core";
+import { replicationLogin } from "../config-text.ts";
+import { host } from "../host.ts";
+import type { CreateJob, Job } from "../job.ts";
+import type { Task } from "../task.ts";
+import { type StepInput, type StepResult, awaitNone, fail } from "./step.ts";
+
+const STOP_MS = 600_000;
+/** A standby may have a long backlog of WAL. */
+export const CATCH_UP_MS = 3_600_000;
+/** Covers two monitors of the primary, which give a new standby its score. */
+const SPARE_MS = 120_000;
+
+/** Waits until the other copies can serve without this node's. */
+export function* awaitSpare({ job, node }: StepInput<Job>): Task<StepResult> {
+  yield* awaitNone(SPARE_MS, function* () {
+    const copies = yield* host.readCopies();
+    const others = copies.filter((one) => one.node !== node && job.nodes.includes(one.node));
+    const isPrimary = copies.some((one) => one.node === node && one.role === "primary");
+    if (isPrimary && !others.some((one) => one.role === "standby" && one.isPromotable))
+      return "a standby that can be promoted";
+    return yield* findLaggard(job.nodes);
+  });
+  return {};
+}
+
+/** The run keeps the copy stopped meanwhile. A failed start would keep it from returning. */
+export function* awaitStop({ node }: Pick<StepInput<Job>, "node">): Task<StepResult> {
+  yield* awaitStopped([node]);
+  const own = (yield* host.readCopies()).find((one) => one.node === node);
+  if (own?.startFailure != null) yield* host.cleanUp(node);
+  return {};
+}
+
+export function* awaitStopped(nodes: readonly NodeName[]): Task {
+  yield* awaitNone(STOP_MS, function* () {
+    const copies = yield* host.readCopies();
+    const active = copies.find(({ node, role }) => role !== "stopped" && nodes.includes(node));
+    return active === undefined ? null : `the server on ${active.node} to stop`;
+  });
+}
+
+export function* awaitCurrent({ node }: StepInput<Job>): Task<StepResult> {
+  yield* awaitNone(CATCH_UP_MS, () => findLaggard([node]));
+  const own = (yield* host.readCopies()).find((one) => one.node === node);
+  return { text: own?.role === "primary" ? "runs as the primary" : "runs as a current standby" };
+}
+
+export function* awaitCommit({ job, node }: StepInput<CreateJob>): Task<StepResult> {
+  yield* awaitNone(CATCH_UP_MS, () => findLaggard(job.nodes));
+  yield* host.commitAt(replicationLogin(job.server, job.address, node));
+  return {};
+}
+
+export function* recopy(input: StepInput<Job>): Task<StepResult> {
+  yield* awaitStopped([input.node]);
+  const text = yield* host.recopy();
+  yield* awaitStop(input);
+  return { text };
+}
+
+/** Returns null if there is a primary, and the copies of these nodes are current. */
+function* findLaggard(nodes: readonly NodeName[]): Task<string | null> {
+  const copies = yield* host.readCopies();
+  for (const node of nodes) {
+    const { role = "stopped", startFailure = null } = copies.find((one) => one.node === node) ?? {};
+    if (role === "stopped" && startFailure !== null)
+      fail(`the server on ${node} does not start: ${startFailure}`);
+    if (role === "stopped" || role === "changing") return `the server on ${node}`;
+  }
+  if (!copies.some(({ role }) => role === "primary")) return "a primary";
+  const faults = yield* host.findFaults();
+  const fault = faults.find(({ node }) => node === null || nodes.includes(node));
+  return fault === undefined ? null : `replication: ${fault.text}`;
+}
