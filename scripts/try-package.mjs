@@ -48,6 +48,8 @@ const AGENTS = [
   "helpers/send_ua",
   "helpers/systemd/systemctl",
   "lib/file-system-guard",
+  "lib/redis/client",
+  "lib/redis/guard",
   "lib/working-helper",
 ];
 

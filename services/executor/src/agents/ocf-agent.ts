@@ -20,7 +20,7 @@ import {
 import { type AgentHelpers, NO_HELPERS } from "../tools/send-arp-fallback.ts";
 import { type AgentRunner, notInstalled, processRun } from "./agent-run.ts";
 import { captureHang } from "./capture-hang.ts";
-import { withDiskGuard } from "./guard-file-system.ts";
+import { withGuard } from "./agent-guards.ts";
 import { runMarker } from "./reap-leftover-agents.ts";
 import { createReloadReporter } from "./report-reload-support.ts";
 import { spawnWithRetry } from "./spawn-with-retry.ts";
@@ -89,7 +89,7 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
     const { task, timeoutMs } = operation;
     const resolved = withResolvedDirectory(command);
     const run = {
-      ...withDiskGuard(resolved, { found: command, task, shipped }),
+      ...withGuard(resolved, { found: command, task, shipped }),
       env,
       timeoutMs,
       inspect: captureHang,

@@ -11,31 +11,42 @@ const SHIPPED = join(import.meta.dirname, "../../../../deploy/ocf");
 
 interface Call {
   readonly provider?: string | null;
+  readonly type?: string;
   readonly task?: string;
   readonly script?: string;
   readonly mode?: number;
   readonly timeoutMs?: number;
 }
 
-/** Runs an agent of the type Filesystem, whose device does not exist. */
+/** Runs an agent whose device does not exist. Its default type is Filesystem. */
 function run(call: Call) {
-  const { provider = "heartbeat", task = "monitor", script = "", mode = 0o755 } = call;
+  const {
+    type = "Filesystem",
+    provider = "heartbeat",
+    task = "monitor",
+    script = "",
+    mode = 0o755,
+  } = call;
   const dir = mkdtempSync(join(tmpdir(), "quorate-guard-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   for (const name of ["heartbeat", "site"]) {
     mkdirSync(join(dir, name));
-    writeFileSync(join(dir, name, "Filesystem"), `#!/bin/sh\n${script}\n`, { mode });
+    writeFileSync(join(dir, name, type), `#!/bin/sh\n${script}\n`, { mode });
   }
   const operation = {
     resource: "data",
-    agent: { class: "ocf", provider, type: "Filesystem" },
+    agent: { class: "ocf", provider, type },
     task,
     intervalMs: 0,
     timeoutMs: call.timeoutMs ?? 20_000,
     transitionKey: "k",
     targetRc: 0,
-    parameters: { device: join(dir, "absent"), directory: join(dir, "mnt") },
-    meta: {},
+    parameters: {
+      client_bin: "/bin/false",
+      device: join(dir, "absent"),
+      directory: join(dir, "mnt"),
+    },
+    meta: { promotable: "true" },
   };
   const host = { node: "n1", ocfRoot: dir, stateDirectory: dir };
   const request = { callId: 7, session: "s", operation, active: true } as SpawnRequest;
@@ -52,6 +63,17 @@ test.each<[Call, boolean]>([
 ])("the call %j is guarded: %s", async (call, isGuarded) => {
   const { stdout } = await run({ ...call, script: "cat /proc/$PPID/cmdline" });
   expect(stdout?.includes("lib/file-system-guard")).toBe(isGuarded);
+});
+
+test.each<[Call, boolean]>([
+  [{}, true],
+  [{ task: "notify" }, true],
+  [{ task: "stop" }, false],
+  [{ provider: "site" }, false],
+])("the call %j of redis is guarded: %s", async (call, isGuarded) => {
+  const script = "cat /proc/$PPID/cmdline; exit 7";
+  const { stdout, outcome } = await run({ ...call, type: "redis", script });
+  expect([stdout?.includes("lib/redis/guard"), outcome.rc]).toEqual([isGuarded, 7]);
 });
 
 test.each<[string, Call, object]>([
