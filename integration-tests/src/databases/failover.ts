@@ -30,6 +30,8 @@ export interface ReplicatedServer {
   };
   /** A command that prints all rows of a node's local copy. */
   readonly readCopy: string;
+  /** A command that succeeds on a replica that is connected with TLS. */
+  readonly isEncrypted?: string;
   /** Commands that make a replica fall behind without failing its monitor, and that end this. */
   readonly lag?: { readonly begin: string; readonly end: string };
 }
@@ -88,6 +90,15 @@ export function testFailover(server: ReplicatedServer): void {
         (await site.cluster.machine("node1").run("quorate check")).stdout;
       await expect.poll(check, { timeout: 90_000, interval: 1_000 }).toMatch(/^CLUSTER OK/);
     });
+
+    const { isEncrypted } = server;
+    if (isEncrypted !== undefined)
+      test("both replicas connect with TLS", async () => {
+        const replicas = [...site.cluster.machines.values()].filter(({ name }) => name !== primary);
+        const codes = (): Promise<readonly unknown[]> =>
+          Promise.all(replicas.map(async (one) => (await one.run(isEncrypted)).code));
+        await expect.poll(codes, { timeout: 10_000, interval: 1_000 }).toEqual([0, 0]);
+      });
 
     test("when the primary loses power, a replica with every row is promoted", async () => {
       const { cluster, workstation } = site;

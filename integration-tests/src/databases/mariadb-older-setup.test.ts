@@ -29,7 +29,10 @@ describe.runIf(HAS_MACHINES)("an older MariaDB setup", { timeout: LIMIT_MS }, ()
       `sed -i 's/ocf:quorate:mariadb/ocf:heartbeat:mariadb/; s/ admin_user=root//' ${RECIPE}`,
     );
     await followSection("MariaDB", site.cluster.machines, {
-      edit: (text) => text.replace(/grant replication slave.*? on /, "grant all on "),
+      edit: (text) =>
+        text
+          .replace(/grant replication slave.*? on /, "grant all on ")
+          .replace(" require ssl;", ";"),
     });
   }, LIMIT_MS);
   afterAll(() => site?.close());

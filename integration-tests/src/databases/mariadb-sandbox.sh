@@ -133,7 +133,7 @@ esac
 END
   cat >/run/tools/attrd_updater <<'END'
 #!/bin/sh
-grep -sH . /run/cib/*/$3 | sed -E 's,/run/cib/(\w+)/[^:]*:(.*),host="\1" value="\2",'
+grep -sH . /run/cib/*/$3 | sed -E 's,/run/cib/([^/]+)/[^:]*:(.*),host="\1" value="\2",'
 END
   chmod +x /run/tools/*
 }
