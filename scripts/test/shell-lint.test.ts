@@ -8,6 +8,7 @@ import { projectDir } from "../setup.mjs";
 const SCRIPTS = [
   "deploy/host/check-upgrade",
   "deploy/ocf/helpers/systemd/systemctl",
+  "deploy/ocf/lib/redis/client",
   "integration-tests/src/systemd/application/unit-agent.sh",
   "scripts/package/debian/preinst",
 ];

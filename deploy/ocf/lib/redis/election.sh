@@ -101,7 +101,8 @@ set_score() {
 
 # Runs in every monitor.
 end_election() {
-  if "$tools/attrd_updater" --name "$REPORT" --query &>/dev/null && [[ $(instances) == *" "* ]]; then
+  if "$tools/attrd_updater" --name "$REPORT" --query &>/dev/null &&
+    [[ $(instances) == *" "* ]]; then
     withdraw_report
   fi
   if [[ ${info[role]} == master ]]; then restore_scores; fi
