@@ -81,6 +81,7 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     ResourceLog: "readAll",
     DcWork: "readAll",
     Replication: "observe",
+    Databases: "observe",
   },
   "policy.v1.UserService": {
     WhoAmI: "readCib",

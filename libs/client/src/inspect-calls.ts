@@ -4,6 +4,7 @@ import type { AgentMetaData } from "@quorate/ocf";
 import { unaryCall } from "@quorate/runtime/rpc";
 import {
   type CopyStatus,
+  type DatabaseStatus,
   type DcWork,
   type InspectServiceClient,
   type OperationRecord,
@@ -43,6 +44,8 @@ export interface InspectCalls {
   dcWork(): Promise<DcWork | null>;
   /** Has the nodes check whether their copies of DRBD and of databases are current. */
   replication(this: void): Promise<readonly CopyStatus[]>;
+  /** Checks the replication anew, and describes each replicated PostgreSQL. */
+  databases(this: void): Promise<readonly DatabaseStatus[]>;
 }
 
 export interface ReadinessRequest {
@@ -101,7 +104,9 @@ export function inspectCalls(client: InspectServiceClient, limits: CallLimits): 
     },
     dcWork: async () => dcWorkFromProto(await unaryCall(client, "dcWork", {}, limits.change)),
     replication: async () =>
-      copiesFromProto(await unaryCall(client, "replication", {}, analysisMs)),
+      copiesFromProto(await unaryCall(client, "replication", { positionsOnly: false }, analysisMs)),
+    databases: async () =>
+      (await unaryCall(client, "databases", {}, analysisMs)).databases as readonly DatabaseStatus[],
     async resourceLog({ resource, node = null, limit = 0, failuresOnly = false }) {
       const request = { resource, node, limit, failuresOnly };
       const { records, silentNodes } = await unaryCall(

@@ -68,19 +68,46 @@ export {
   COPY_STATES,
   LAG_UNITS,
   blockedCommitFindings,
+  copyFindings,
   judgeCopies,
   replicationFindings,
+  unacceptedFindings,
   worstFirst,
 } from "./replication/judge-copies.ts";
 export type { PromotionState } from "./replication/promotion-proof.ts";
-export type { Copy, CopyReading, Lag, ReadCopy } from "./replication/judge-copies.ts";
+export type { Copy, CopyReading, CopyStatus, Lag, ReadCopy } from "./replication/judge-copies.ts";
 export {
   asynchronousWarnings,
   promotionFindings,
   promotionStates,
 } from "./replication/promotion-proof.ts";
 export { bytesText } from "./replication/bytes-text.ts";
-export { isSameCopy, replicatedPrimitives, runningCopies } from "./replication/running-copies.ts";
+export type {
+  AccessRule,
+  CertificateFacts,
+  CopyFacts,
+  KeptData,
+  ServerFacts,
+  StorageFacts,
+} from "./replication/copy-facts.ts";
+export {
+  faultFindings,
+  isFaultKind,
+  lastingFaults,
+  withFaults,
+} from "./replication/copy-faults.ts";
+export type { CopyFault, FaultyCopy, InspectedCopy } from "./replication/copy-faults.ts";
+export { databaseFindings } from "./replication/database-findings.ts";
+export { inspectCopies } from "./replication/inspect-copies.ts";
+export { isLowOnSpace } from "./replication/low-space.ts";
+export { type Shaped, readShaped } from "./preflight/json-shape.ts";
+export {
+  databaseCopies,
+  findCopy,
+  isSameCopy,
+  replicatedPrimitives,
+  runningCopies,
+} from "./replication/running-copies.ts";
 export { type Switchover, switchoverFindings, switchoversIn } from "./replication/switchovers.ts";
 export type { CopyId, ReplicatingAgent, RunningCopy } from "./replication/running-copies.ts";
 export { agentNoteFindings } from "./rules/agent-notes.ts";

@@ -38,7 +38,7 @@ import { secondsText } from "./liveness/format-seconds.ts";
 import { lostFencingFindings } from "./migration/lost-fencing.ts";
 import { clusterFindings, fenceTargets } from "./problems/cluster-findings.ts";
 import type { DiskStall } from "./problems/disk-stalls.ts";
-import { recordedCopies } from "./resource-state/recorded-copies.ts";
+import { recordedCopies, recordedDatabaseFindings } from "./resource-state/recorded-copies.ts";
 import { loopingRestarts, pauseText, waitingRestarts } from "./resource-state/restart-pause.ts";
 import { isClusterStopped } from "./node-state/stopped-cluster.ts";
 import { unmonitoredServices } from "./resource-state/unmonitored-services.ts";
@@ -143,6 +143,7 @@ function* runningFindings(snapshot: StatusSnapshot): Iterable<Finding> {
   });
   yield* clusterFindings(replica, wallMs);
   yield* replicationFindings(recordedCopies(replica).filter(({ state }) => state === "unchecked"));
+  yield* recordedDatabaseFindings(replica).filter(({ severity }) => severity === "info");
   const targets = fenceTargets(replica, wallMs);
   yield* overdueCheckFindings(targets, replica, { intervalMs, wallMs });
   const drilled = drillResults(replica).fencings.map(({ node }) => node);

@@ -1,10 +1,15 @@
 /** Compares the nodes' readings of their copies. Source: docs/adr/0047-replication-checks.md. */
 import type { Finding } from "../condition.ts";
 import { finding } from "../finding.ts";
+import { blocksWork } from "../report.ts";
+import type { CopyFacts } from "./copy-facts.ts";
+import { type CopyFault, type FaultyCopy, faultFindings } from "./copy-faults.ts";
 import type { CopyId } from "./running-copies.ts";
 
 /** A node's reading of its own copy. The texts must not change while the fault stays the same. */
-export type CopyReading =
+export type CopyReading = Position & { readonly facts?: CopyFacts };
+
+type Position =
   /** `unchecked`: the check cannot apply, as without credentials. */
   | { readonly kind: "failed" | "unchecked"; readonly cause: string }
   | {
@@ -50,7 +55,7 @@ export const COPY_STATES = [
   "current",
 ] as const;
 
-export interface Copy extends CopyId {
+export interface Copy extends FaultyCopy {
   readonly state: (typeof COPY_STATES)[number];
   /** Empty for `client` and `current`. */
   readonly cause: string;
@@ -58,6 +63,12 @@ export interface Copy extends CopyId {
   readonly lag?: Lag;
   /** Set for a primary that acknowledges no commit. It is `current` nevertheless. */
   readonly isBlocked?: true;
+}
+
+export interface CopyStatus extends Copy {
+  /** True if an administrator has accepted the condition of its state. */
+  readonly accepted: boolean;
+  readonly faults?: readonly (CopyFault & { readonly accepted: boolean })[];
 }
 
 /** Keeps the order. */
@@ -95,6 +106,22 @@ export function replicationFindings(copies: readonly Copy[]): readonly Finding[]
     state === "current" || state === "client"
       ? []
       : finding(`replication/${state}`, { resource, id, node, cause }),
+  );
+}
+
+/** Returns the findings on the states, and then those on the faults that hold work. */
+export function copyFindings(copies: readonly Copy[]): readonly Finding[] {
+  return [...replicationFindings(copies), ...faultFindings(copies).filter(blocksWork)];
+}
+
+/** Like `copyFindings`, but without those that an administrator has accepted. */
+export function unacceptedFindings(copies: readonly CopyStatus[]): readonly Finding[] {
+  return copyFindings(
+    copies.map((copy) => ({
+      ...copy,
+      state: copy.accepted ? "current" : copy.state,
+      faults: (copy.faults ?? []).filter(({ accepted }) => !accepted),
+    })),
   );
 }
 

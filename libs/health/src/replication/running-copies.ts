@@ -53,6 +53,18 @@ export function runningCopies(cib: Cib, nodes: readonly NodeName[]): readonly Ru
   });
 }
 
+/** Returns a copy of each PostgreSQL and MariaDB for each node, whether it runs there or not. */
+export function databaseCopies(
+  cib: Cib,
+  nodes: readonly NodeName[],
+): readonly Omit<RunningCopy, "calls">[] {
+  return [...replicatedPrimitives(cib)]
+    .filter(([, { agent }]) => agent === "pgsqlms" || agent === "mariadb")
+    .flatMap(([primitive, { resource, agent }]) =>
+      nodes.map((node) => ({ resource, agent, primitive, node })),
+    );
+}
+
 export function replicatedPrimitives(cib: Cib): Replicated {
   const configuration = configurationOf(cib.root);
   if (!known.has(configuration)) known.set(configuration, new Map(readReplicated(cib)));
@@ -61,6 +73,10 @@ export function replicatedPrimitives(cib: Cib): Replicated {
 
 export function isSameCopy(a: CopyId, b: CopyId): boolean {
   return a.primitive === b.primitive && a.node === b.node;
+}
+
+export function findCopy<One extends CopyId>(all: readonly One[], id: CopyId): One | undefined {
+  return all.find((one) => isSameCopy(one, id));
 }
 
 /** On a node without a data directory, as one that only votes, the probe rejects the parameters. */

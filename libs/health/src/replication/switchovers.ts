@@ -2,7 +2,7 @@
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Decision } from "@quorate/scheduler";
 import type { Finding } from "../condition.ts";
-import { type Copy, replicationFindings } from "./judge-copies.ts";
+import { type Copy, type CopyStatus, unacceptedFindings } from "./judge-copies.ts";
 
 export interface Switchover {
   readonly primitive: ResourceId;
@@ -28,7 +28,7 @@ export function switchoversIn({ state, assignments }: Decision): readonly Switch
 /** Returns the unaccepted faults of the copies that the switchovers rely on, worst first. */
 export function switchoverFindings(
   switchovers: readonly Switchover[],
-  copies: readonly (Copy & { readonly accepted: boolean })[],
+  copies: readonly CopyStatus[],
 ): readonly Finding[] {
   // The lag of the successor cannot be measured without an answer from the primary
   const isReliedOn = (copy: Copy): boolean =>
@@ -37,5 +37,10 @@ export function switchoverFindings(
         copy.primitive === primitive &&
         (copy.node === to || (copy.state === "failed" && from.includes(copy.node))),
     );
-  return replicationFindings(copies.filter((copy) => !copy.accepted && isReliedOn(copy)));
+  // The primary restarts, and the agent of each standby must load its settings to reconnect
+  const others = copies.filter(
+    (copy) => !isReliedOn(copy) && switchovers.some((one) => one.primitive === copy.primitive),
+  );
+  const unloadable = unacceptedFindings(others).filter(({ reason }) => reason === "settings");
+  return [...unacceptedFindings(copies.filter(isReliedOn)), ...unloadable];
 }

@@ -1,8 +1,17 @@
-/** Reads the role and the WAL position of a local PostgreSQL, with the login of its agent. */
+/** Reads the role, position and set-up of a local PostgreSQL, with the login of its agent. */
 import { join } from "node:path";
 import type { CopyReading } from "@quorate/health";
+import type { RunResult } from "@quorate/runtime";
 import type { Inspector } from "../read-only-command-runner.ts";
 import { CLIENT_ENV, NO_LINK, type Parameters, asUser, unanswered } from "./client-program.ts";
+import { CATALOG_STATEMENTS, type Catalog, parseCatalog } from "./postgresql-catalog.ts";
+import type { Installation } from "./postgresql-setup.ts";
+
+export interface PostgresqlAnswer {
+  readonly reading: CopyReading;
+  /** Null if it was not asked for, or the server has not reported it. */
+  readonly catalog: Catalog | null;
+}
 
 /**
  * Prints the role and the position, then the timeline, unless a standby does not stream. A primary
@@ -21,12 +30,13 @@ const QUERY = String.raw`select case when pg_is_in_recovery()
 const ANSWER = /^(primary|standby) (\d+)(?: ([\dA-Fa-f]+))?( blocked)?$/;
 const REFUSED =
   /no password supplied|authentication failed|pg_hba\.conf|permission denied for|FATAL: +role /;
+const OUTPUT_MAX = 2_000_000;
 
 export async function readPostgresql(
   { call }: Inspector,
-  agent: "pgsql" | "pgsqlms",
-  parameters: Parameters,
-): Promise<CopyReading> {
+  { agent, parameters }: { readonly agent: "pgsql" | "pgsqlms"; readonly parameters: Parameters },
+  withCatalog: boolean,
+): Promise<PostgresqlAnswer> {
   const { user, psql, host, database } = loginOf(agent, parameters);
   const env = {
     ...CLIENT_ENV,
@@ -37,14 +47,26 @@ export async function readPostgresql(
     // The superuser must not call a function that the database's owner has defined
     PGOPTIONS: "-c search_path=pg_catalog",
   };
-  const args = ["-XqAtw", "-c", QUERY];
-  const result = await call(...asUser(user, psql, args), { env });
-  if (REFUSED.test(result.stderr))
-    return { kind: "unchecked", cause: `PostgreSQL refuses ${user} without a password` };
-  if (/(?:function|relation) "?pg_\w+\S* does not exist/.test(result.stderr))
-    return { kind: "unchecked", cause: "PostgreSQL is older than version 10" };
-  const [, role, amount = "0", timeline, blocked] = ANSWER.exec(result.stdout.trim()) ?? [];
-  if (result.code !== 0 || role === undefined) return unanswered("psql", result);
+  const statements = [...(withCatalog ? CATALOG_STATEMENTS : []), QUERY];
+  const args = ["-XqAtw", ...statements.flatMap((statement) => ["-c", statement])];
+  const result = await call(...asUser(user, psql, args), { env, outputLimit: OUTPUT_MAX });
+  return { reading: readingOf(result, user), catalog: parseCatalog(result.stdout) };
+}
+
+/** Reads the parameters of `pgsqlms`, which our agent shares. */
+export function installationOf(parameters: Parameters): Installation {
+  return {
+    user: parameters["system_user"] || "postgres",
+    bindir: parameters["bindir"] || "/usr/bin",
+    pgdata: parameters["pgdata"] || "/var/lib/pgsql/data",
+    startOptions: parameters["start_opts"] ?? "",
+  };
+}
+
+function readingOf(result: RunResult, user: string): CopyReading {
+  const last = result.stdout.trim().split("\n").at(-1)!;
+  const [, role, amount = "0", timeline, blocked] = ANSWER.exec(last) ?? [];
+  if (result.code !== 0 || role === undefined) return failureOf(result, user);
   const isPrimary = role === "primary";
   return {
     kind: "read",
@@ -56,15 +78,23 @@ export async function readPostgresql(
   };
 }
 
+function failureOf(result: RunResult, user: string): CopyReading {
+  if (REFUSED.test(result.stderr))
+    return { kind: "unchecked", cause: `PostgreSQL refuses ${user} without a password` };
+  if (/(?:function|relation) "?pg_\w+\S* does not exist/.test(result.stderr))
+    return { kind: "unchecked", cause: "PostgreSQL is older than version 10" };
+  return unanswered("psql", result);
+}
+
 /** Without a host, psql uses the socket directory of its distribution. */
 function loginOf(
   agent: "pgsql" | "pgsqlms",
   parameters: Parameters,
 ): Readonly<Record<"user" | "psql" | "host" | "database", string>> {
-  const { system_user: user, bindir, pghost = "", pgdba, psql, socketdir = "", pgdb } = parameters;
+  const { pghost = "", pgdba, psql, socketdir = "", pgdb } = parameters;
   if (agent === "pgsqlms") {
-    const program = join(bindir || "/usr/bin", "psql");
-    return { user: user || "postgres", psql: program, host: pghost, database: "postgres" };
+    const { user, bindir } = installationOf(parameters);
+    return { user, psql: join(bindir, "psql"), host: pghost, database: "postgres" };
   }
   return {
     user: pgdba || "postgres",

@@ -1,10 +1,24 @@
 /**
- * On the DC, checks the replication periodically, and records the copies that are not current. It
- * writes only when that list changes, and checks nothing while no copy runs.
+ * On the DC, checks the replication periodically, and records the copies that are not current, and
+ * the faults of databases. It writes only when one of these lists changes.
  */
 import type { MonotonicMs } from "@quorate/core";
-import { type Copy, isSameCopy, parseList, worstFirst } from "@quorate/health";
-import { COPIES_ATTRIBUTE, copiesKey } from "../resource-state/recorded-copies.ts";
+import {
+  type Copy,
+  type InspectedCopy,
+  findCopy,
+  isSameCopy,
+  lastingFaults,
+  parseList,
+  worstFirst,
+} from "@quorate/health";
+import {
+  COPIES_ATTRIBUTE,
+  FAULTS_ATTRIBUTE,
+  copiesKey,
+  databasesOfMembers,
+  parseFaults,
+} from "../resource-state/recorded-copies.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import type { CheckReplication } from "./replication-check.ts";
 import { type TaskContext, isDc } from "./task-context.ts";
@@ -25,6 +39,8 @@ export class ReplicationWatch {
   readonly #check: CheckReplication;
   /** The value of the DC's attribute. Every node follows it, so that a new DC starts from it. */
   #record: string | null = null;
+  /** The same for the faults. */
+  #faults: string | null = null;
   /** The results of the last checks, newest first. */
   #results: readonly (readonly Copy[])[] = [];
   #key = "";
@@ -43,21 +59,28 @@ export class ReplicationWatch {
     if (view.dc === null || nodes.get(node)?.condition !== "member") return;
     if (view.dc !== node) {
       this.#record = this.#attributes.get(view.dc, COPIES_ATTRIBUTE);
+      this.#faults = this.#attributes.get(view.dc, FAULTS_ATTRIBUTE);
       this.#results = [];
       this.#key = "";
-      return this.#write(null);
+      this.#write(COPIES_ATTRIBUTE, null);
+      return this.#write(FAULTS_ATTRIBUTE, null);
     }
     if (!isDc(this.#context)) return;
     const [key, nowMs] = [copiesKey(engine.replica), timers.nowMs()];
     if (key !== this.#key) this.#dueMs = this.#key === "" ? nowMs : Math.min(this.#dueMs, nowMs);
     this.#key = key;
     if (key === "") this.#record = null;
-    this.#write(this.#record);
-    if (key === "" || this.#isChecking || !this.#isDue(key)) return;
+    const hasDatabases = databasesOfMembers(engine.replica).length > 0;
+    if (!hasDatabases) this.#faults = null;
+    this.#write(COPIES_ATTRIBUTE, this.#record);
+    this.#write(FAULTS_ATTRIBUTE, this.#faults);
+    if ((key === "" && !hasDatabases) || this.#isChecking || !this.#isDue(key)) return;
     this.#isChecking = true;
-    this.#check((copies) => {
+    this.#check((copies, inspected) => {
       this.#isChecking = false;
-      if (isDc(this.#context) && this.#isDue(key)) this.#onResult(copies);
+      if (!isDc(this.#context) || !this.#isDue(key)) return;
+      this.#recordFaults(copies, inspected);
+      this.#onResult(copies.map(({ faults: _faults, ...copy }) => copy));
     });
   }
 
@@ -67,6 +90,19 @@ export class ReplicationWatch {
     return timers.nowMs() >= this.#dueMs + (isCalm ? 0 : POSTPONED_MS_MAX);
   }
 
+  #recordFaults(running: readonly Copy[], inspected: readonly InspectedCopy[]): void {
+    const before = parseFaults(this.#faults);
+    const records = databasesOfMembers(this.#context.engine.replica).flatMap((copy) => {
+      const { resource, primitive, node } = copy;
+      const previous = findCopy(before, copy)?.faults ?? [];
+      const isRunning = findCopy(running, copy) !== undefined;
+      const faults = lastingFaults(previous, findCopy(inspected, copy), isRunning);
+      return faults.length === 0 ? [] : { resource, primitive, node, faults };
+    });
+    this.#faults = recordOf(records);
+    this.#write(FAULTS_ATTRIBUTE, this.#faults);
+  }
+
   #onResult(copies: readonly Copy[]): void {
     this.#results = [copies, ...this.#results].slice(0, CONFIRMATIONS);
     const before = parseList<Copy>(this.#record);
@@ -74,8 +110,8 @@ export class ReplicationWatch {
       (copy) => this.#confirmed(this.#withLastingBlock(copy, before), before) ?? [],
     );
     const records = worstFirst(shown.filter((one) => one.state !== "current" || one.isBlocked));
-    this.#record = records.length === 0 ? null : JSON.stringify(records.slice(0, RECORDS_MAX));
-    this.#write(this.#record);
+    this.#record = recordOf(records);
+    this.#write(COPIES_ATTRIBUTE, this.#record);
     const hasFault = [...copies, ...records].some(
       (one) => one.state === "stale" || isSlow(one) || one.isBlocked,
     );
@@ -103,11 +139,15 @@ export class ReplicationWatch {
     return mayRecur ? old : copy;
   }
 
-  #write(value: string | null): void {
+  #write(name: string, value: string | null): void {
     const { node } = this.#context;
-    if (this.#attributes.get(node, COPIES_ATTRIBUTE) !== value)
-      this.#attributes.set({ node, name: COPIES_ATTRIBUTE, value, dampenMs: 0 });
+    if (this.#attributes.get(node, name) !== value)
+      this.#attributes.set({ node, name, value, dampenMs: 0 });
   }
+}
+
+function recordOf(entries: readonly object[]): string | null {
+  return entries.length === 0 ? null : JSON.stringify(entries.slice(0, RECORDS_MAX));
 }
 
 function isSlow({ state }: Copy): boolean {

@@ -4,7 +4,7 @@
  */
 import type { Cib } from "@quorate/cib";
 import type { MonotonicMs, NodeName } from "@quorate/core";
-import { type Finding, acceptanceOf, blocksWork, replicationFindings } from "@quorate/health";
+import { type Finding, acceptanceOf, blocksWork, copyFindings } from "@quorate/health";
 import { type RollingRun, isOpenRun } from "@quorate/replica";
 import { advanceRun, isAtRest } from "../rolling/advance-run.ts";
 import type { ClusterSurvey } from "../rolling/cluster-survey.ts";
@@ -115,7 +115,7 @@ export class RollingDriver {
     this.#isCheckingCopies = true;
     this.#checkReplication((copies) => {
       this.#isCheckingCopies = false;
-      const faults = replicationFindings(copies).filter(
+      const faults = copyFindings(copies).filter(
         (one) => blocksWork(one) && !acceptanceOf(one, engine.replica, timers.wallMs()),
       );
       step.copies = { key, faults, untilMs: timers.nowMs() + COPIES_VALID_MS };

@@ -652,6 +652,23 @@ test.each([
   expect(NODES.flatMap((node) => obstaclesToSpare(readiness, node))).toEqual([]);
 });
 
+test.each([
+  { nodes: ["n3"], kind: "access", verdicts: "no yes yes" },
+  { nodes: NODES, kind: "settings", verdicts: "no yes yes" },
+  { nodes: ["n1"], kind: "settings", verdicts: "yes yes yes" },
+  { nodes: NODES, kind: "space", verdicts: "yes yes yes" },
+])("the fault $kind on $nodes gives $verdicts", ({ nodes, kind, verdicts }) => {
+  const meta = pairs("meta_attributes", "m", { promotable: "true" });
+  const resources = `<clone id="web">${meta}${primitive("db")}</clone>`;
+  const scores = NODES.map((node, at) => [node, { "master-db": String(30 - 10 * at) }]);
+  const head = { resource: "web", primitive: "db", state: "current", cause: "" };
+  const faults = [{ kind, cause: "FILE line 3" }];
+  const copies = NODES.map((node) => ({ ...head, node, ...(nodes.includes(node) && { faults }) }));
+  const readiness = readinessOf({ resources, attributes: Object.fromEntries(scores) }, { copies });
+  expect(readiness.nodes.map(({ verdict }) => verdict).join(" ")).toBe(verdicts);
+  expect(JSON.stringify(readiness).includes("FILE line 3")).toBe(kind !== "space");
+});
+
 test("a broken path for migrations fails the verdict, but no failover", () => {
   const broken = finding("guest-migration", { node: "n2", sources: "n1", cause: "denied" });
   const { verdict, nodes, warnings } = readinessOf({}, { setupFindings: [broken] });

@@ -10,7 +10,7 @@ import {
   blocksWork,
   failsReadiness,
   powerLossFindings,
-  replicationFindings,
+  copyFindings,
   unfencedWithoutPower,
   watchdogFindings,
 } from "@quorate/health";
@@ -156,7 +156,7 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
       ? []
       : [`the agents and devices of ${namesText(unchecked)} could not be checked`]),
     ...setupFindings.filter(({ reason }) => reason !== "drbd").map(({ text }) => text),
-    ...replicationFindings(copies)
+    ...copyFindings(copies)
       .filter((one) => blocksWork(one) && !shown.has(one.summary))
       .map(({ summary }) => summary),
     ...needlessWarnings(nodes),

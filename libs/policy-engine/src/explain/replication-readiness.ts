@@ -1,7 +1,13 @@
 /** Says whether replicated data would be current after the loss of some nodes. Pure. */
 import type { Cib } from "@quorate/cib";
 import type { NodeName, WallMs } from "@quorate/core";
-import { type Copy, blocksWork, promotionStates, replicationFindings } from "@quorate/health";
+import {
+  type Copy,
+  blocksWork,
+  faultFindings,
+  promotionStates,
+  replicationFindings,
+} from "@quorate/health";
 import { type DatabaseLoss, proofObstacles } from "./proof-readiness.ts";
 import type { NotChecked, Obstacle } from "./readiness-report.ts";
 
@@ -43,9 +49,38 @@ export function replicationReadiness(
   const databases = lost.length === 0 ? [] : promotionStates(cib);
   const unproven = proofObstacles(databases, loss);
   return {
-    obstacles: [...stale, ...whollyLost(copies, nodes, atMs), ...unproven],
+    obstacles: [
+      ...stale,
+      ...unfitCopies(copies, loss),
+      ...whollyLost(copies, nodes, atMs),
+      ...unproven,
+    ],
     isUnknown: faults.some(({ reason }) => reason === "failed"),
   };
+}
+
+/**
+ * Any remaining copy may turn out to have the most WAL, and so be promoted. And one whose settings
+ * do not load cannot follow the new primary, whose commits then wait.
+ */
+function unfitCopies(
+  copies: readonly Copy[],
+  { nodes, moves, atMs }: DatabaseLoss,
+): readonly Obstacle[] {
+  const left = copies.filter(
+    ({ resource, node }) =>
+      !nodes.includes(node) && moves.some((one) => one.resource === resource && one.isPromotion),
+  );
+  return faultFindings(left)
+    .filter(blocksWork)
+    .map(({ resource, summary, remedy }) => ({
+      kind: "replication",
+      source: "status",
+      resources: [resource!],
+      cause: summary,
+      remedy,
+      evidence: { level: "checked", atMs },
+    }));
 }
 
 /** The scheduler may start new instances elsewhere, but those would not have the data. */
@@ -69,11 +104,12 @@ function whollyLost(
 }
 
 export function uncheckedCopies(copies: readonly Copy[]): readonly NotChecked[] {
-  return copies
-    .filter(({ state }) => state === "unchecked")
-    .map(({ primitive, node, cause }) => ({
-      resources: [primitive],
-      nodes: [node],
-      reason: `its replication, because ${cause}`,
-    }));
+  return copies.flatMap(({ primitive, node, state, cause, faults = [] }) =>
+    [
+      ...(state === "unchecked" ? [`its replication, because ${cause}`] : []),
+      ...faults.flatMap((one) =>
+        one.kind === "unchecked" ? `its settings, because ${one.cause}` : [],
+      ),
+    ].map((reason) => ({ resources: [primitive], nodes: [node], reason })),
+  );
 }

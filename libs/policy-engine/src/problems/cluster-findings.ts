@@ -45,7 +45,7 @@ import { isIsolated } from "../fence-state/isolated-nodes.ts";
 import { isAskedToLeave } from "../node-state/leave-request.ts";
 import { isLatestEvent, lagMsOf, unsettledPowerOns } from "../fence-state/power-ons.ts";
 import { quarantineGap } from "../fence-state/quarantined-plugs.ts";
-import { recordedCopies } from "../resource-state/recorded-copies.ts";
+import { recordedCopies, recordedDatabaseFindings } from "../resource-state/recorded-copies.ts";
 import { witnessesIn } from "../node-state/witnesses.ts";
 import { attachmentFindings } from "./attachment-findings.ts";
 import { guestDiskFindings } from "./guest-findings.ts";
@@ -72,6 +72,7 @@ export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Find
   const ofCopies = [
     ...replicationFindings(copies).filter(blocksWork),
     ...blockedCommitFindings(copies),
+    ...recordedDatabaseFindings(replica).filter(({ severity }) => severity !== "info"),
   ];
   const ofKeys = changedHostKeys(replica).map(({ device, trusted, offered }) =>
     finding("host-key-changed", { resource: device.id, trusted, offered }),

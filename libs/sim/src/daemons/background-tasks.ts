@@ -94,7 +94,7 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
       checkReplication: createReplicationCheck({
         engine: loop.engine,
         timers,
-        ask: (peer, onAnswer) =>
+        ask: (peer, _request, onAnswer) =>
           world.copies.ask(node.name, peer, (answer) => process.do(() => onAnswer(answer))),
       }),
       rolling: {

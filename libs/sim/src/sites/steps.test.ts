@@ -16,7 +16,7 @@ const EXCUSED: Readonly<Record<string, string>> = {
     Cursors Status Why FenceHistory ListDecisions GetDecision WatchStatus Readiness Budget Simulate
     Explain ListAgents DescribeAgent ResourceLog WhoAmI ListUsers PreviewAction PlanRun GetRun
     GetDrills GetDocument ListRecipients ListDeadLetters Describe Inspect Preflight PlanRecovery
-    ListOperations DcWork Replication FindDevices PlanDiskAcceptance
+    ListOperations DcWork Replication Databases FindDevices PlanDiskAcceptance
     ListFiles ReadFile ListSecrets ExportSecrets InspectDatabase`,
   "concerns only credentials, which neither the scheduler nor the DC reads": `PutUser RemoveUser
     CreateTicket OpenSession CloseSessions AskOwner ProveOwner Login Invite RotateKeys`,

@@ -3,7 +3,7 @@
  * time, and that of a replica is earlier by its lag.
  */
 import type { NodeName } from "@quorate/core";
-import type { CopyReading } from "@quorate/health";
+import type { CopyFacts, CopyReading } from "@quorate/health";
 import type { CopyReadings } from "@quorate/policy-engine";
 import type { Machine } from "../machine.ts";
 import type { EventQueue } from "./event-queue.ts";
@@ -22,6 +22,8 @@ const ANSWER_MS = 30;
 
 export class ReplicatedCopies {
   readonly faults: Map<NodeName, CopyFault> = new Map();
+  /** What a node reports on its copy of the database `db`, whether that runs or not. */
+  readonly facts: Map<NodeName, CopyFacts> = new Map();
   questions = 0;
   readonly #world: Surroundings;
 
@@ -53,7 +55,10 @@ export class ReplicatedCopies {
           ...(isBlocked && { isBlocked }),
         };
       };
-      onAnswer(Object.fromEntries([...active].map((id) => [id, readingOf(id)])));
+      const readings = Object.fromEntries([...active].map((id) => [id, readingOf(id)]));
+      const facts = this.facts.get(to);
+      const own = readings["db"] ?? { kind: "failed", cause: "it is not running" };
+      onAnswer({ ...readings, ...(facts && { db: { ...own, facts } }) });
     });
   }
 }

@@ -1,6 +1,6 @@
 /** Collects what a readiness evaluation needs from the engine and from the other nodes. */
-import type { Copy } from "@quorate/health";
 import {
+  type CheckedCopies,
   type Engine,
   type Readiness,
   type SecretLack,
@@ -34,7 +34,7 @@ export interface ReadinessParts {
   readonly live: Pick<LiveConfig, "present">;
   readonly engine: Pick<Engine, "replica" | "electorate" | "report" | "twoNodes">;
   readonly preflight: Pick<Preflight, "nodeCheck">;
-  readonly checkCopies: () => Promise<readonly Copy[]>;
+  readonly checkCopies: () => Promise<CheckedCopies>;
   readonly findSecretLacks: () => Promise<readonly SecretLack[]>;
   readonly analyst: Pick<Analyst, "run">;
 }
@@ -56,11 +56,13 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
   const { config, engine, preflight, analyst } = parts;
 
   async function check(isFresh: boolean, lose: readonly string[] = []): Promise<Readiness> {
-    const pendingCopies = isFresh ? parts.checkCopies() : recordedCopies(engine.replica);
+    const pendingCopies = isFresh
+      ? parts.checkCopies()
+      : { copies: recordedCopies(engine.replica) };
     const checks = await Promise.all(
       engine.replica.view.members.map(({ node }) => preflight.nodeCheck(node, { isFresh })),
     );
-    const copies = await pendingCopies;
+    const { copies } = await pendingCopies;
     const secretLacks = await parts.findSecretLacks();
     const { replica } = engine;
     const members = replica.view.members.map(({ node }) => node);

@@ -1,8 +1,7 @@
 /** InspectService: answers questions about the cluster, and changes nothing. */
 import { type Caller, refusalOf } from "@quorate/access";
 import { QuorateError } from "@quorate/core";
-import type { Copy } from "@quorate/health";
-import type { Engine } from "@quorate/policy-engine";
+import { type CheckedCopies, type Engine, databaseStatuses } from "@quorate/policy-engine";
 import { type Clock, type RpcService, rpcHandler, rpcStreamHandler } from "@quorate/runtime";
 import {
   type ClusterStatus,
@@ -28,7 +27,7 @@ export interface InspectServiceParts extends WhatIfParts {
   readonly clock: Pick<Clock, "wallMs">;
   readonly queries: Pick<NodeQueries, "ask">;
   readonly checkReadiness: CheckReadiness;
-  readonly checkCopies: () => Promise<readonly Copy[]>;
+  readonly checkCopies: () => Promise<CheckedCopies>;
   readonly status: () => Promise<ClusterStatus>;
 }
 
@@ -66,6 +65,10 @@ export function createInspectService(parts: InspectServiceParts): RpcService {
     ),
     dcWork: rpcHandler(async () => dcWorkToProto(await askDcWork(parts)), log),
     replication: rpcHandler(async () => ({ copies: await copyStatuses(parts) }), log),
+    databases: rpcHandler(async () => {
+      const checked = await parts.checkCopies();
+      return { databases: databaseStatuses(replica, checked, parts.clock.wallMs()) };
+    }, log),
     resourceLog: rpcHandler(
       (request: ResourceLogRequestProto) => resourceLog({ replica, queries }, request),
       log,

@@ -155,6 +155,7 @@ test("each call is allowed only for the expected callers", async () => {
     InspectService ResourceLog: observer, operator, administrator, node
     InspectService DcWork: observer, operator, administrator, node
     InspectService Replication: observer, operator, administrator, node
+    InspectService Databases: observer, operator, administrator, node
     UserService WhoAmI: observer, operator, administrator, node
     UserService ListUsers: observer, operator, administrator, node
     UserService PutUser: administrator, node

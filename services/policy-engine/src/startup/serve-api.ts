@@ -1,7 +1,7 @@
 /** Startup, step 5: opens the gRPC listeners and the socket for attribute changes. */
 import { finding } from "@quorate/health";
 import { join } from "node:path";
-import { PolicyLoop } from "@quorate/policy-engine";
+import { type CheckedCopies, PolicyLoop } from "@quorate/policy-engine";
 import {
   type RpcServer,
   type RpcService,
@@ -50,7 +50,6 @@ import { createHistoryService } from "../history/history-service.ts";
 import { createInspectService } from "../inspect/inspect-service.ts";
 import type { NodeQueries } from "../bus/node-queries.ts";
 import { type Analyst, createReviewer } from "../analysis/analyst.ts";
-import type { Copy } from "@quorate/health";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import { createUserService } from "../calls/user-service.ts";
 import { createActionService } from "../actions/action-service.ts";
@@ -79,7 +78,7 @@ export interface ApiParts
   readonly queries: NodeQueries;
   readonly analyst: Analyst;
   readonly checkReadiness: CheckReadiness;
-  readonly checkCopies: () => Promise<readonly Copy[]>;
+  readonly checkCopies: () => Promise<CheckedCopies>;
   readonly askGateway: FenceTestParts["askGateway"];
 }
 

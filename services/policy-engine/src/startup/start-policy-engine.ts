@@ -132,7 +132,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
       if ($case === "fileCheck")
         return { $case, value: (await files.local.whyUnwritable({ ...value, content: "" })) ?? "" };
       if ($case === "dcWork") return { $case, value: dcWorkToProto(engine.dcWork) };
-      if ($case === "replication") return { $case, value: JSON.stringify(await readCopies()) };
+      if ($case === "replication") return { $case, value: JSON.stringify(await readCopies(value)) };
       if ($case === "database") return { $case, value: await inspectDatabase(value) };
       if ($case === "secrets") {
         const parts = { data: config.paths.data, engine, copies: started.tasks.secrets };

@@ -43,5 +43,7 @@ test.each([
     replica: { cib: cibWith(client), featureLevel },
   })();
   expect(readFileSync(join(data, "got"), "utf8")).toBe(`${want}\n`);
-  expect(readings).toEqual({ db: { kind: "failed", cause: `${client} exited with 1` } });
+  const cause = `${client} exited with 1`;
+  expect(readings).toEqual({ db: { kind: "failed", cause, facts: expect.any(Object) } });
+  expect(JSON.stringify(readings)).not.toContain(want);
 });

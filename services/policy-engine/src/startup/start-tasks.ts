@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import {
+  type CheckedCopies,
   type DiskStall,
   type SecretCopyPorts,
   BackgroundTasks,
@@ -25,7 +26,7 @@ import { detectPlatform, inspectPacemaker } from "@quorate/machine";
 import { type OwnProperties, configurationOf, findById } from "@quorate/cib";
 import { reasonOf } from "@quorate/core";
 import { HOST_KEY_FILES } from "@quorate/fencing-gateway";
-import type { Copy, MachineFacts } from "@quorate/health";
+import type { MachineFacts } from "@quorate/health";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import { createDiskWatch } from "../store/disk-watch.ts";
 import { probeWrite } from "../store/probe-write.ts";
@@ -56,7 +57,7 @@ export interface TaskParts
   readonly files: SharedFiles;
   readonly fallbackRoutes: Pick<FallbackRoutes, "unconnected">;
   readonly checkReadiness: CheckReadiness;
-  readonly checkCopies: () => Promise<readonly Copy[]>;
+  readonly checkCopies: () => Promise<CheckedCopies>;
   readonly askGateway: FenceTestParts["askGateway"];
 }
 
@@ -131,7 +132,8 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
       ownProperties: () => own,
       hostKeys: hostKeyFiles(options),
       secrets: secretFiles(options),
-      checkReplication: (onDone) => void parts.checkCopies().then(onDone),
+      checkReplication: (onDone) =>
+        void parts.checkCopies().then(({ copies, inspected }) => onDone(copies, inspected)),
       rolling: rollingPorts(options, parts, engine),
       findSharedNodes: (cib, onDone) =>
         void parts.analyst.run("sharedNodes", cib, null).then(onDone, (error: unknown) => {

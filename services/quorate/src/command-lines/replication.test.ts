@@ -53,6 +53,21 @@ test.each([
 });
 
 test.each([
+  { node: "elm", kind: "access", code: 107 },
+  { node: "elm", kind: "settings", code: 107 },
+  { node: "oak", kind: "settings", code: 107 },
+  { node: "ash", kind: "access", code: 0 },
+  { node: "elm", kind: "space", code: 0 },
+])("a move to elm exits with $code, if $node has the fault $kind", async ({ node, kind, code }) => {
+  const head = { resource: "dbs", primitive: "db", state: "current", cause: "", accepted: false };
+  const faults = [{ kind, cause: "FILE line 3", accepted: false }];
+  cluster.client.replication = async () =>
+    NODES.map((one) => ({ ...head, node: one, faults: one === node ? faults : [] }));
+  const result = await cluster.run("resource move dbs elm --wait 5");
+  expect([result.code, result.text.includes("FILE line 3")]).toEqual([code, code !== 0]);
+});
+
+test.each([
   { name: "if forced", states: { elm: "stale" }, flag: " --force" },
   { name: "if accepted", states: { elm: "failed" }, accepted: true },
   { name: "away from a failed disk", states: { ash: "stale", oak: "stale" } },

@@ -2,17 +2,12 @@
 import { type Cli, writeWarnings } from "@quorate/cli";
 import type { QuorateClient } from "@quorate/client";
 import { isQuorateError, reasonOf } from "@quorate/core";
-import { type Finding, replicationFindings } from "@quorate/health";
-import type { CopyStatus } from "@quorate/wire";
-
-export function unacceptedFindings(copies: readonly CopyStatus[]): readonly Finding[] {
-  return replicationFindings(copies.filter(({ accepted }) => !accepted));
-}
+import { copyFindings } from "@quorate/health";
 
 /** Names the copies that a rolling run will wait for, and those that it cannot wait for. */
 export async function warnBeforeRun(cli: Cli): Promise<void> {
   const copies = await (await cli.client()).replication();
-  const warnings = replicationFindings(copies).map(({ summary }) => summary);
+  const warnings = copyFindings(copies).map(({ summary }) => summary);
   writeWarnings(cli, warnings);
 }
 
@@ -25,7 +20,7 @@ export async function standbyWarnings(
     const copies = await client.replication();
     const own = copies.flatMap((one) => (one.node === node ? one.primitive : []));
     const left = copies.filter((one) => one.node !== node && own.includes(one.primitive));
-    return replicationFindings(left).map(
+    return copyFindings(left).map(
       ({ summary }) => `${summary}. The standby stops the copy on ${node}`,
     );
   } catch (error) {

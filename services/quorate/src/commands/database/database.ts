@@ -5,6 +5,7 @@ import { addDatabaseRunControls } from "../rolling/run-controls.ts";
 import { addDatabaseCreate } from "./create.ts";
 import { addDatabaseSet } from "./set.ts";
 import { addDatabaseUpkeep } from "./upkeep.ts";
+import { addDatabaseStatus } from "./status.ts";
 
 export function addDatabaseCommands(program: Command, cli: Cli): void {
   const database = program
@@ -14,4 +15,5 @@ export function addDatabaseCommands(program: Command, cli: Cli): void {
   addDatabaseSet(database, cli);
   addDatabaseUpkeep(database, cli);
   addDatabaseRunControls(database, cli);
+  addDatabaseStatus(database, cli);
 }

@@ -257,6 +257,7 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "file diff": { lines: ["", "/etc/shop/shop.conf --node node2"] },
   "file restore": { lines: ["/etc/shop/shop.conf --node node2"] },
   "file forget": { lines: ["/etc/shop/shop.conf"] },
+  "database status": { lines: ["", "shop --output-as json"] },
   "secret set": { lines: ["pdu"] },
   "secret list": { lines: [""] },
   "secret remove": { lines: ["pdu"] },

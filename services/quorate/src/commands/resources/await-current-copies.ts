@@ -41,7 +41,8 @@ export async function awaitCurrentCopies(
     writeWarnings(cli, [`replication is not checked: ${error.message}`]);
     return [];
   });
-  if (found.some(blocksWork)) {
+  // Only an administrator can end any other fault
+  if (found.some(blocksWork) && found.every(({ kind }) => kind === "replication")) {
     cli.printText(`Waiting for replication. ${found[0]!.summary}`);
     const poll = async (): Promise<true | null> => {
       found = await check();

@@ -1,13 +1,18 @@
 /** `quorate wait`: blocks until the cluster is healthy, a resource runs or a node is online. */
 import { type Cli, CommandFailure, EXIT, fetchCib, parseDuration, pollUntil } from "@quorate/cli";
 import { isQuorateError, isSameNode, reasonOf } from "@quorate/core";
-import { blocksWork, judgeServices, rootCauses, shortfallFinding } from "@quorate/health";
+import {
+  blocksWork,
+  judgeServices,
+  rootCauses,
+  shortfallFinding,
+  unacceptedFindings,
+} from "@quorate/health";
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { unacceptedBlockers } from "./wait-blockers.ts";
 import { type WaitGoal, unmetCondition } from "./wait-goal.ts";
 import { fetchHolds } from "../../targets/hold-warnings.ts";
-import { unacceptedFindings } from "../../targets/replicated-copies.ts";
 
 const TIMEOUT_MS = 60_000;
 /** `reboot` returns at once, and the node announces its leave only a moment later. */

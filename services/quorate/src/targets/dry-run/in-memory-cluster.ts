@@ -124,6 +124,7 @@ const READING: readonly (keyof QuorateClient)[] = [
   "listEvents",
   "readiness",
   "replication",
+  "databases",
   "budget",
   "simulate",
   "explain",
