@@ -5,7 +5,7 @@
  * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
  * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
  * [--slow-bmcs] [--wrong-outlets] [--crowded]
- * [--rolling] [--planned drill|cluster-stop] [--watches]
+ * [--rolling] [--planned drill|cluster-stop|database] [--watches]
  * [--workload sites|pairs|disks|guests|careless|retries|networks|groups] [--episode NAME]
  * [--lying-scheduler] [--site FILE] [--shrink] [--verbose]`
  * runs one simulation per seed.
@@ -120,7 +120,7 @@ const lastingFault = oneOf("--lasting-fault", values["lasting-fault"], [
   ...FAULT_IDS,
   "random",
 ] as const);
-const planned = oneOf("--planned", values.planned, ["drill", "cluster-stop"] as const);
+const planned = oneOf("--planned", values.planned, ["drill", "cluster-stop", "database"] as const);
 const episodes = Object.keys(CARELESS_EPISODES);
 const episode = oneOf("--episode", values.episode, episodes);
 const site = chooseSite();

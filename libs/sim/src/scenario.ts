@@ -1,5 +1,6 @@
 /** Runs one seed: starts a cluster, injects faults, heals them, and checks convergence. */
 import { FEATURE_LEVEL, Prng } from "@quorate/core";
+import type { RunKindName } from "@quorate/replica";
 import { type Convergence, converge } from "./checks/converge.ts";
 import { awaitIdleMode } from "./checks/idle-mode.ts";
 import { SecretChecker } from "./checks/resource-secrets.ts";
@@ -20,6 +21,7 @@ import { injectFaults } from "./faults/inject-faults.ts";
 import { injectTwoNodeFailures } from "./faults/two-node-failures.ts";
 import { injectTwoNodeRace, withLongFenceTimeout } from "./faults/two-node-races.ts";
 import { injectRecovery } from "./faults/recovery.ts";
+import { DatabaseOperator } from "./faults/database-operator.ts";
 import { RollingOperator } from "./faults/rolling-operator.ts";
 import { injectSbdFaults } from "./faults/sbd-faults.ts";
 import { editSecrets, provideSecrets, withSecrets } from "./faults/secret-editors.ts";
@@ -174,8 +176,11 @@ export interface ScenarioOptions {
    * the newest feature level, and not with a lasting fault or a crowd.
    */
   readonly secrets?: boolean;
-  /** Replaces the rolling reboots by drills, or by stops and starts of the cluster. Default: no. */
-  readonly planned?: "drill" | "cluster-stop" | null;
+  /**
+   * Replaces the rolling reboots by drills, database runs, or stops and starts of the cluster. By
+   * default, database runs replace a third of the rolling reboots that are drawn.
+   */
+  readonly planned?: "drill" | "cluster-stop" | "database" | null;
   /** Leaves one fault unhealed when the others end. Such a run has no administrator. */
   readonly lastingFault?: FaultId | "random" | null;
 }
@@ -438,7 +443,7 @@ function play({
       return { violation: null, afterMs: 0 };
     }
     const clients = new Clients(world, new Prng(seed ^ 0xc11e), { loads: seed % 16 === 15 });
-    let administrator: Administrator | RollingOperator | ClusterStopOperator | null = null;
+    let administrator: Administrator | PlannedWork | null = null;
     let unhealed: UnhealedFault | null = null;
     if (isCalm) injectToleratedFaults(world, daemonPrng);
     else if (profile === "failover") injectTwoNodeFailures(world, pairPrng);
@@ -448,11 +453,9 @@ function play({
       editOneList(world, seed);
       breakOneConfig(world, seed);
       if (isRolling) {
-        const prng = new Prng(seed ^ 0x4011);
-        administrator =
-          planned === "cluster-stop"
-            ? new ClusterStopOperator(world, prng)
-            : new RollingOperator(world, prng, planned ?? "reboot");
+        const isDrawn = extras.rollingRuns === undefined;
+        const isDatabase = isDrawn && new Prng(seed ^ 0xda7a_ba5e).below(3) === 0;
+        administrator = planWork(world, seed, planned ?? (isDatabase ? "database" : "reboot"));
       } else if (lastingFault === null) administrator = drawAdministrator(world, { seed, profile });
       else {
         const fault = lastingFault === "random" ? null : lastingFault;
@@ -479,6 +482,15 @@ function play({
     return converge({ world, history: clients.history, administrator });
   });
   return { seed, profile, site, standing, ...outcome };
+}
+
+type PlannedWork = RollingOperator | ClusterStopOperator | DatabaseOperator;
+
+function planWork(world: World, seed: number, kind: RunKindName | "cluster-stop"): PlannedWork {
+  const prng = new Prng(seed ^ 0x4011);
+  if (kind === "cluster-stop") return new ClusterStopOperator(world, prng);
+  if (kind === "database") return new DatabaseOperator(world, prng);
+  return new RollingOperator(world, prng, kind);
 }
 
 type Extras = Required<Pick<ScenarioOptions, keyof typeof PERCENT>>;

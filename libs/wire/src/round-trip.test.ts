@@ -527,7 +527,44 @@ const RUN_TURN = {
   knownFailures: ["f"],
 };
 const RUN_PROGRESS = { kind: "progress", basis: RUN_BASIS, state: "halted", reason: "r" };
+const RUN_STEP = {
+  node: "n1",
+  action: "a",
+  text: "t",
+  resumeFrom: 1,
+  stopsCopy: true,
+  timeoutMs: 5,
+};
 const RUN_CHANGES = [
+  {
+    kind: "start",
+    runKind: "database",
+    options: { hook: "", ifNeeded: false, settleMs: 0, timeoutMs: 1, hookTimeoutMs: 2 },
+    nodes: ["n1"],
+    work: {
+      database: "d",
+      verb: "v",
+      job: "j",
+      needs: ["n1"],
+      steps: [RUN_STEP],
+      undo: [RUN_STEP],
+    },
+  },
+  { kind: "control", run: 3, control: "abort", isForced: true },
+  ...[null, { node: "n1", text: "t" }].map((skipped) => ({
+    ...RUN_PROGRESS,
+    turn: null,
+    finished: null,
+    facts: {},
+    move: { at: 0, skipped },
+  })),
+  {
+    kind: "report",
+    task: 7,
+    basis: RUN_BASIS,
+    report: { node: "n1", outcome: "ok", detail: "" },
+    facts: { a: "b" },
+  },
   {
     kind: "start",
     runKind: "reboot",

@@ -71,20 +71,13 @@ function clientWith(own: Certificate | null): Client {
   return new Client(node.controlPort, credentials.createSsl(ca, key, certificate, check), options);
 }
 
-/** Sends an empty request. An authorized caller gets a response or a validation error. */
-function outcomeOf(path: string, client: Client): Promise<string> {
+/** By default, sends an empty request. An authorized caller gets a response or a validation error. */
+function outcomeOf(path: string, client: Client, request = Buffer.alloc(0)): Promise<string> {
   const asIs = (bytes: Buffer): Buffer => bytes;
   return new Promise<string>((resolve) => {
     const limit = { deadline: Date.now() + 60_000 };
     const told = (error: ServiceError | null): void => resolve(judge(path, error));
-    const call = client.makeServerStreamRequest(
-      path,
-      asIs,
-      asIs,
-      Buffer.alloc(0),
-      new Metadata(),
-      limit,
-    );
+    const call = client.makeServerStreamRequest(path, asIs, asIs, request, new Metadata(), limit);
     call.on("data", () => {
       resolve("allowed");
       call.cancel();
@@ -227,4 +220,24 @@ test("each call is allowed only for the expected callers", async () => {
     FencingGatewayService Fence: -
     NotifierService Status: -"
   `);
+}, 240_000);
+
+test("only administrators control a database run, and nobody reads its job", async () => {
+  const step = { node: "n1", action: "no-such-action", text: "trying", resumeFrom: 0 };
+  const steps = [{ ...step, stopsCopy: false, timeoutMs: 60_000 }];
+  const work = { database: "shop", verb: "create", job: "private", needs: [], steps, undo: [] };
+  const started = await node.client.startDatabaseRun({ work, by: "test" });
+  expect(started.work).toMatchObject({ job: "", steps });
+  const run = () => node.client.getRun();
+  const halt = { state: "halted", reason: expect.stringContaining("trying failed on n1: ") };
+  await expect.poll(run, { timeout: 60_000 }).toMatchObject({ ...halt, work: { job: "" } });
+  const control = async (role: string, order: string): Promise<string> => {
+    const client = clientWith(callers.get(role)!);
+    const request = Buffer.from([0x0a, order.length, ...Buffer.from(order)]);
+    const path = "/quorate.policy.v1.RollingService/ControlRun";
+    return outcomeOf(path, client, request).finally(() => client.close());
+  };
+  for (const order of ["resume", "abort"]) expect(await control("operator", order)).toBe("refused");
+  expect(await control("administrator", "abort")).toBe("allowed");
+  await expect.poll(run, { timeout: 60_000 }).toMatchObject({ state: "aborted" });
 }, 240_000);

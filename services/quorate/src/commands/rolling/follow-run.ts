@@ -10,18 +10,25 @@ import { workLines } from "./work-lines.ts";
 const POLL_MS = 200;
 const WORK_POLL_MS = 100;
 
+export interface FollowOptions {
+  readonly goal?: "completed" | "aborted";
+  /** The number of a database run's results that need not be printed. */
+  readonly knownResults?: number;
+}
+
 /** Returns the exit code: 0 only if the run ends in the state `goal`. */
 export async function followRun(
   cli: Cli,
   first: RollingRun,
-  goal: "completed" | "aborted" = "completed",
+  { goal = "completed", knownResults = 0 }: FollowOptions = {},
 ): Promise<number> {
   const stop = new AbortController();
   const forget = cli.environment.onInterrupt(() => stop.abort());
   const later = `\`${runStatusCommand(first)}\``;
   try {
     let run = first;
-    const linesOfWork = first.work ? workLines(first) : null;
+    const linesOfWork = first.work ? workLines(first, knownResults) : null;
+    for (const line of linesOfWork?.(first, performance.now()) ?? []) cli.printLine(line);
     while (isOpenRun(run) && run.state !== "halted") {
       const next = await nextState(cli, run, stop.signal);
       if (next === null) {

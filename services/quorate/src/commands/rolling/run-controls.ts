@@ -90,12 +90,14 @@ interface ControlFlags {
 
 async function controlRun(cli: Cli, control: RunControl, flags: ControlFlags): Promise<number> {
   const request = { control, by: cli.environment.user, force: flags.force === true };
-  const run = await (await cli.client()).controlRun(request);
+  const client = await cli.client();
+  const knownResults = (await client.getRun())?.work?.resultCount ?? 0;
+  const run = await client.controlRun(request);
   for (const line of [stateText(run), ...adviceOf(run)]) cli.printLine(line);
   cli.note({ run });
   if (flags.detach) return EXIT.ok;
-  if (run.work?.isUndoing) return followRun(cli, run, "aborted");
-  return control === "resume" ? followRun(cli, run) : EXIT.ok;
+  if (run.work?.isUndoing) return followRun(cli, run, { goal: "aborted", knownResults });
+  return control === "resume" ? followRun(cli, run, { knownResults }) : EXIT.ok;
 }
 
 interface StatusFlags {
@@ -116,5 +118,6 @@ async function showStatus(cli: Cli, { outputAs, follow }: StatusFlags): Promise<
   }
   const lines = run === null ? ["There has been no rolling run"] : renderRun(run, Date.now());
   for (const line of lines) cli.printLine(line);
-  return run !== null && follow && run.state !== "halted" ? followRun(cli, run) : exitOf(run);
+  if (run === null || !follow || run.state === "halted") return exitOf(run);
+  return followRun(cli, run, { knownResults: run.work?.resultCount ?? 0 });
 }

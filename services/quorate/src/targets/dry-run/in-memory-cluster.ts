@@ -143,6 +143,7 @@ const READING: readonly (keyof QuorateClient)[] = [
   "findDevices",
   "planDiskAcceptance",
   "getRun",
+  "inspectDatabase",
   "listRecipients",
   "listDeadLetters",
 ];
