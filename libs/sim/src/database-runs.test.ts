@@ -1,10 +1,10 @@
 /** Database runs: the order of steps, halts, undo steps, and the stop of one copy. */
 import type { NodeName } from "@quorate/core";
-import { DEFAULT_RUN_OPTIONS } from "@quorate/policy-engine";
+import { DEFAULT_RUN_OPTIONS, explainWithHolds, schedulerInput } from "@quorate/policy-engine";
 import { type PlannedStep, type RunControl, nodeState, nodesOfWork } from "@quorate/replica";
 import { expect, test } from "vitest";
 import { conditionsOn } from "./checks/conditions.ts";
-import { primitive, promotable } from "./directed/scripted-cib.ts";
+import { prefer, primitive, promotable } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 import { NO_EXTRAS, runScenario } from "./scenario.ts";
 
@@ -21,8 +21,8 @@ class Trial extends ScriptedSite {
   readonly failing = new Set<string>();
   readonly factsSeen: Record<string, object> = {};
 
-  constructor() {
-    super({ resources: promotable("db") + primitive("web") });
+  constructor(constraints = "") {
+    super({ resources: promotable("db") + primitive("web"), constraints });
     this.world.helpers.conduct = ({ name }, { action, facts }) => {
       this.factsSeen[action] = facts;
       const outcome = this.failing.has(action) ? "failed" : "ok";
@@ -230,6 +230,20 @@ test("consecutive steps keep only the database's copy stopped, without an alert"
   expect(trial.changes(sinceMs)).toEqual([...switchover, `start db@${primary}`]);
   const alerts = trial.replica.outbox.filter((one) => one.index > id && one.severity !== "info");
   expect(alerts.map(({ message }) => message)).toEqual([]);
+});
+
+test("the stop of the only copy counts as intended, and `why` names the run", () => {
+  const trial = new Trial(
+    ["n2", "n3"].map((node) => prefer("db-clone", node, "-INFINITY")).join(""),
+  );
+  trial.durationsMs["stop"] = 200_000;
+  trial.start(["stop n1"]);
+  trial.run(30_000);
+  expect(trial.on("db")).toEqual([]);
+  expect(conditionsOn(trial.dc!).filter(({ resource }) => resource !== null)).toEqual([]);
+  const question = { resource: "db", node: "n1" };
+  const why = explainWithHolds(schedulerInput(trial.replica), trial.dc!.time().wallMs, question);
+  expect(JSON.stringify(why)).toContain("`quorate database` keeps it stopped");
 });
 
 test("a failure of another copy halts a step that stops one, and lets that one start", () => {

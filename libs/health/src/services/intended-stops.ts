@@ -60,12 +60,12 @@ export function isStopIntended(cluster: Cluster, leaf: Resource): boolean {
   return (isSurplus || mayLackNode(leaf)) && hasNoNodeByRequest(cluster, leaf);
 }
 
-/** True if a ticket or a schedule says that the resource must not run now. */
+/** True if a ticket, a schedule or a database run says that the resource must not run now. */
 function isSuspended(cluster: Cluster, leaf: Resource): boolean {
   const nodes = cluster.nodes.filter(({ kind }) => kind !== "ping");
   if (!nodes.every((node) => isExcluded(cluster, leaf, node))) return false;
   const bans = nodes.flatMap((node) => bansOn(leaf, node));
-  if (bans.some(({ source }) => source === "ticket")) return true;
+  if (bans.some(({ source }) => source === "ticket" || source === "database-run")) return true;
   const isAdmitted = nodes.some(({ index }) => leaf.scores.has(index));
   if (!isAdmitted) return locationsOf(cluster, leaf).some((one) => isSchedule(cluster, one));
   // A schedule for some nodes does not excuse the ban that a move has left on another
