@@ -8,7 +8,7 @@ import { prefer, primitive, promotable } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 import { NO_EXTRAS, runScenario } from "./scenario.ts";
 
-/** A step is written as `ACTION NODE [RESUME-FROM]`. An action that begins with `stop` stops the copy. */
+/** Reads `ACTION NODE [RESUME-FROM]`. An action that begins with `stop` stops the copy. */
 function step(words: string, at: number): PlannedStep {
   const [action = "", node = "", resumeFrom = at] = words.split(" ");
   const stopsCopy = action.startsWith("stop");
@@ -260,7 +260,7 @@ test("a failure of another copy halts a step that stops one, and lets that one s
   expect(trial.rest().state).toBe("completed");
 });
 
-test.each([1])("runs end, and keep their order, under random faults: seed %i", (seed) => {
+test.each([2])("runs end, and keep their order, under random faults: seed %i", (seed) => {
   const options = { seed, mutation: null, backgroundTasks: true, planned: "database" } as const;
   expect(runScenario({ ...NO_EXTRAS, ...options, rollingRuns: true }).violation).toBeNull();
 });

@@ -71,7 +71,7 @@ function clientWith(own: Certificate | null): Client {
   return new Client(node.controlPort, credentials.createSsl(ca, key, certificate, check), options);
 }
 
-/** By default, sends an empty request. An authorized caller gets a response or a validation error. */
+/** An authorized caller gets a response, or a validation error for an empty request. */
 function outcomeOf(path: string, client: Client, request = Buffer.alloc(0)): Promise<string> {
   const asIs = (bytes: Buffer): Buffer => bytes;
   return new Promise<string>((resolve) => {

@@ -55,9 +55,9 @@ const KEEP_LOG = `keep_log() {
 
 /**
  * Arguments: a marker, run directory, log file, id, seconds, `clearsGroup`, and the command. The
- * hook inherits neither our niceness nor our protection from the OOM killer. The status is "timeout"
- * only if the time has passed, because a hook may exit with 124 itself. The end of the output is
- * awaited only briefly, because a daemon that the hook has started may keep it open.
+ * hook inherits neither our niceness nor our protection from the OOM killer. The status is
+ * "timeout" only if the time has passed, because a hook may exit with 124 itself. The end of the
+ * output is awaited only briefly, because a daemon that the hook has started may keep it open.
  */
 const SUPERVISOR = `shift
 ${KEEP_LOG}
@@ -67,10 +67,13 @@ fair="nice -n $((0 - $(nice)))"
 rm -f "$1/hook.pipe"; mkfifo -m 600 "$1/hook.pipe" || exit 1
 keep_log "$2" <"$1/hook.pipe" &
 keeper=$!
-(seconds=$4; shift 5; exec $fair timeout -k ${KILL_AFTER_SECONDS} "$seconds" "$@") >"$1/hook.pipe" 2>&1 &
+(seconds=$4; shift 5
+  exec $fair timeout -k ${KILL_AFTER_SECONDS} "$seconds" "$@") >"$1/hook.pipe" 2>&1 &
 group=$!; echo "$3 $group" >"$1/hook.group"; wait $group 2>/dev/null; code=$?
 if [ "$5" = true ] && [ $code != 0 ] && kill -TERM -$group 2>/dev/null; then
-  for try in $(seq ${KILL_AFTER_SECONDS * 10}); do kill -0 -$group 2>/dev/null || break; sleep 0.1; done
+  for try in $(seq ${KILL_AFTER_SECONDS * 10}); do
+    kill -0 -$group 2>/dev/null || break; sleep 0.1
+  done
   kill -KILL -$group 2>/dev/null
 fi
 if [ $code = 124 ] || [ $code = 137 ]; then
