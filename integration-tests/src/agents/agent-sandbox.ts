@@ -16,7 +16,11 @@ export interface AgentSandbox {
   /**
    * Runs a program in the sandbox as root, in /. Its environment inherits nothing from the test.
    */
-  run(command: readonly string[], environment?: Record<string, string>): Promise<RunResult>;
+  run(
+    command: readonly string[],
+    environment?: Record<string, string>,
+    timeoutMs?: number,
+  ): Promise<RunResult>;
   /** Like `run`, with the whole environment and the timeout given. */
   readonly start: Run;
   /** Runs a shell script in the sandbox, in /run, and returns its output. Throws if it fails. */
@@ -64,10 +68,10 @@ export async function startAgentSandbox(): Promise<AgentSandbox> {
   const target = ["--target", String(firstChild(holder.pid!))];
   const inside = [...target, "--net", "--mount", "--pid", "--"];
 
-  const run: AgentSandbox["run"] = (command, environment = {}) => {
+  const run: AgentSandbox["run"] = (command, environment = {}, timeoutMs = LIMIT_MS) => {
     const args = [...inside, ...command];
     const env = { PATH, LC_ALL: "C", ...environment };
-    return starter.run({ command: "nsenter", args, env, timeoutMs: LIMIT_MS, cwd: "/" }).result;
+    return starter.run({ command: "nsenter", args, env, timeoutMs, cwd: "/" }).result;
   };
   return {
     run,

@@ -8,11 +8,6 @@ const FUNCTIONS = String.raw`${TRIO}
 probe() { agent $1 monitor && echo 0 || echo $?; }
 check() { agent $1 monitor interval=1000 role=$2 && echo 0 || echo $?; }
 recorded() { grep -o 'primary=n.' $cib/cluster.db_SYNC_STATE; }
-rejoin() {
-  env HA_SBIN_DIR=/usr/local/sbin OCF_RESOURCE_INSTANCE=db \
-    OCF_RESKEY_{bindir=$bin,pgdata=$(dir 700$1),CRM_meta_on_node=n$1} \
-    timeout 50 /opt/ocf/helpers/postgresql-rejoin $2
-}
 `;
 
 let sandbox: ServerSandbox;
@@ -49,7 +44,7 @@ describe.runIf(HAS_MACHINES)("a PostgreSQL server promoted by hand", { timeout: 
   test("does not follow the primary again, even if no monitor has seen it", async () => {
     await must(`ctl 7003 stop; rm $(dir 7003)/standby.signal; ctl 7003 start; write_locally 3
       ctl 7003 stop`);
-    expect(await must("agent 3 start || cat /tmp/agent.log")).toContain("the copy begins");
+    expect(await must("start_after_job 3; ls -d $(dir 7003).*")).toContain("7003.lost-");
   });
 
   test("does not follow another that has forked at the same position", async () => {

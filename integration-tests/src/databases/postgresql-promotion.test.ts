@@ -190,7 +190,7 @@ describe.runIf(HAS_MACHINES)("the PostgreSQL agent", () => {
     await must(`${COMMIT}; configure 1 wal_keep_size=0
       for row in b c d; do sql 7001 'select pg_switch_wal()'; write 1 $row; sql 7001 checkpoint; done
       monitor 1; route 1 3; for try in 1 2 3 4; do monitor 3 || break; done; agent 3 stop`);
-    expect(await must("agent 3 start || cat /tmp/agent.log")).toContain("the copy begins");
+    expect(await must("start_after_job 3; ls -d $(dir 7003).*")).toContain("7003.lost-");
   });
 
   test("leaves alone another program that has the id in a stale pid file", async () => {

@@ -38,7 +38,9 @@ const RESET = `for port in 5432 7001; do crash $port || true; done
 rm -rf $main* $(dir 7001); cp -a $(dir fresh) $main; follow 127.0.0.1
 rm -f /tmp/cib/*; echo 1001 >/tmp/cib/n1.score
 ctl 5432 start; sql 5432 'create table t (name text)'; standby 7001 5432`;
-const FAIL_OVER = "crash 5432; ctl 7001 promote; write 7001 new";
+/** Leaves the local server crashed, with a row that its successor never got. */
+const FAIL_OVER = `crash 7001; write 5432 lost; crash 5432; ctl 7001 start
+  ctl 7001 promote; write 7001 new`;
 /** Leaves the local server cleanly stopped, with a row that its successor never got. */
 const DIVERGE = "crash 7001; write 5432 lost; ctl 5432 stop; ctl 7001 start";
 const PROMOTE = "ctl 7001 promote; write 7001 new";
@@ -70,8 +72,7 @@ describe.runIf(HAS_MACHINES)("a former primary", () => {
   test("that crashed is probed and stopped without an error, and starts only after a copy", async () => {
     await must(`${FAIL_OVER}; record_promotion`);
     await expectEnd("agent stop; agent monitor", 7, "");
-    await expectEnd("agent start", 1, "the copy begins");
-    await must("rejoin");
+    await expectEnd("agent start", 0, "The previous data is in");
     await expectToFollow();
   });
 
@@ -121,8 +122,7 @@ describe.runIf(HAS_MACHINES)("a former primary", () => {
     await must(`${DIVERGE}; crash 7001; : >$(dir 7001)/postgresql.auto.conf; ctl 7001 start`);
     await must(`agent start; agent monitor; ${PROMOTE}`);
     await expectEnd("agent monitor; agent monitor", 1, "has diverged");
-    await expectEnd("agent stop; record_promotion; agent start", 1, "the copy begins");
-    await must("rejoin");
+    await expectEnd("agent stop; record_promotion; agent start", 0, "The previous data is in");
     await expectToFollow();
   });
 

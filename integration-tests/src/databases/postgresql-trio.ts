@@ -7,7 +7,7 @@ import { POSTGRESQL } from "./server-sandbox.ts";
 export const FAKE_TOOLS = String.raw`cd /usr/local/sbin; mkdir -p /tmp/cib
 fake() { printf '#!/bin/sh\ncd /tmp/cib\n%s\n' "$2" >$1; chmod +x $1; }
 fake pacemakerd 'echo Pacemaker 2.1.5'
-fake systemd-run 'echo the copy begins'
+fake quorate '[ $1 != resource ] || echo "$*" >cleanup'
 fake crm_node 'case $1 in --list) printf "1 n1\n2 n2\n3 n3\n" ;; --partition) echo n1 n2 n3 ;;
   *) echo $OCF_RESKEY_CRM_meta_on_node ;; esac'
 fake crm_resource '[ $1 = --locate ] || exec echo true
@@ -36,12 +36,24 @@ agent() {
   done
   HA_SBIN_DIR=/usr/local/sbin OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=db OCF_RA_VERSION_MAJOR=1 \
     env OCF_RESKEY_{bindir=$bin,pgdata=$(dir 700$n),pgport=700$n,crm_feature_set=3.16.0} \
-    timeout --foreground 20 $program $action &>>/tmp/agent.log)
+    timeout --foreground ${"$"}{limit:-20} $program $action &>>/tmp/agent.log)
 }
 stop() { for n; do agent $n stop; rm $cib/n$n.role; done; }
 append() { for n in 1 2 3; do printf '%s\n' "$@" >>$(dir 700$n)/postgresql.conf; done; }
 running() { for n in 1 2 3; do [ ! -e $cib/n$n.role ] || echo $n; done; }
 start() { for n; do agent $n start; echo >$cib/n$n.role; done; }
+# A start that has not waited long enough for its rewind or copy is repeated after the job's cleanup
+start_after_job() {
+  agent $1 start || { await_job; rm $cib/cleanup; agent $1 start; }
+  echo >$cib/n$1.role
+}
+await_job() { while grep -qsz 'postgresql-rejoin-jo[b]$' /proc/[0-9]*/cmdline; do sleep 0.1; done; }
+# rejoin NODE [--force]
+rejoin() {
+  env HA_SBIN_DIR=/usr/local/sbin OCF_RESOURCE_INSTANCE=db \
+    OCF_RESKEY_{bindir=$bin,pgdata=$(dir 700$1),CRM_meta_on_node=n$1} \
+    timeout --foreground 50 /opt/ocf/helpers/postgresql-rejoin $2
+}
 monitor() { agent $1 monitor interval=1000 || [ $? = 8 ]; }
 crash() {
   for n; do ctl 700$n stop -m immediate; rm -f $cib/n$n.{role,*db*}; done
@@ -103,7 +115,7 @@ prepare() {
     ctl 7000 start; sql 7000 'create table t (name text)'; ctl 7000 stop
   fi
   for n in 1 2 3; do ctl 700$n stop -m immediate &>/dev/null || true; done
-  rm -rf $cib/* /tmp/n? /tmp/agent.log
+  rm -rf $cib/* /tmp/n? /tmp/agent.log /run/*.lock.log
   for n in 1 2 3; do
     rm -rf $(dir 700$n)*; cp -a $(dir 7000) $(dir 700$n); mkdir /tmp/n$n
     printf '%s\n' port=700$n "synchronous_standby_names='$1'" wal_retrieve_retry_interval=300ms \

@@ -15,7 +15,7 @@ export {
   versionOf,
 } from "./layout.ts";
 export type { DebianServer, Server } from "./layout.ts";
-export { positionOf } from "./lineage.ts";
+export { lineageOf, positionOf } from "./lineage.ts";
 export { copyStatuses } from "./copy-statuses.ts";
 export { filesToProvide } from "./plans/adoption.ts";
 export type { SurveyedNode } from "./plans/node-refusals.ts";
@@ -33,6 +33,10 @@ export {
 export type { Situation } from "./plans/plan-upkeep.ts";
 export { COPY_MS } from "./plans/planned-steps.ts";
 export type { Plan } from "./plans/planned-steps.ts";
+export type { Copy, RejoinPorts, Relation, Route, SourceState } from "./rejoin/ports.ts";
+export { parseControl, parsePercent, parseRewind } from "./rejoin/program-output.ts";
+export { rejoin } from "./rejoin/rejoin.ts";
+export type { RejoinJob, RejoinOutcome } from "./rejoin/rejoin.ts";
 export { RECOVERY_TARGETS } from "./steps/first-copy.ts";
 export { isInterruptible, runStep } from "./steps/run-step.ts";
 export { SURVEYED_SETTINGS } from "./survey.ts";

@@ -71,7 +71,7 @@ function accountWith(
   };
 }
 
-function complaintOf(program: string, { timedOut, spawnError, stderr }: RunResult): string {
+export function complaintOf(program: string, { timedOut, spawnError, stderr }: RunResult): string {
   if (timedOut) return `${program} timed out`;
   const lines = (spawnError ?? stderr).split(/[\r\n]+/).filter((line) => line.trim() !== "");
   const error = lines.find((line) => /\berror\b|FATAL/i.test(line)) ?? lines.at(-1) ?? "";

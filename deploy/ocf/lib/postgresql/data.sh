@@ -2,6 +2,10 @@
 # A branch is TIMELINE@FORK@GENERATION. Two promotions can choose the same timeline and fork, so
 # each also leaves its generation in the history file. It is 0 if this agent did not promote.
 TAG='# quorate generation'
+LOSSLESS='# quorate lossless'
+# Exists from before a rewind changes the data until the data is whole again. It holds the saved WAL
+# and the local files, and then becomes DATA.rewound-TIME.
+rewinding=$data.rewinding
 # A pattern for the names of history files
 printf -v HISTORY '[0-9A-F]%.0s' {1..8}
 HISTORY+=.history
@@ -26,14 +30,25 @@ has_crashed_as_primary() {
     [[ $(control 'Database cluster state') =~ ^(in production|in crash recovery|shutting down)$ ]]
 }
 
+# True until a base backup or a rewound copy has the WAL that makes it consistent.
 needs_backup_end() {
-  [[ $(control 'End-of-backup record required') == yes ]]
+  [[ $(control 'Backup start location') == @(0/[!0]*|[!0]*/*) ]]
+}
+
+is_half_rewound() {
+  [[ -e $rewinding ]]
+}
+
+# pg_rewind replaces the settings, and any other local file, with those of its source.
+restore_local_files() {
+  as_owner find "$rewinding/files" -mindepth 1 -maxdepth 1 \
+    -exec cp -a --remove-destination -t "$data" {} +
 }
 
 # The power may have failed between the two renames that replace the data.
 finish_replacement() {
   if [[ ! -e $data && -e $data.new/standby.signal ]]; then
-    beside_data mv -T "$data_name.new" "$data_name"
+    beside_data mv -T "$data_name.new" "$data_name" && beside_data sync .
   fi
 }
 
@@ -101,13 +116,14 @@ forget_unreached_timelines() {
   done
 }
 
-# tag_next_branch GENERATION: a promotion copies its parent's history with all comments, so the
-# new timeline never exists without the tag.
+# tag_next_branch GENERATION [RULE]: a promotion copies its parent's history with all comments, so
+# the new timeline never exists without the tag. With RULE, the promotion is also declared lossless.
 tag_next_branch() {
-  local file
+  local file lines="$TAG $1"
+  [[ -z ${2:-} ]] || lines+=$'\n'"$LOSSLESS $1 $2"
   printf -v file '%s/pg_wal/%08X.history' "$data" "$timeline"
   as_owner sh -ec 'umask 027; { [ ! -e "$0" ] || cat "$0"; echo "$1"; } >"$0.new"
-    sync "$0.new"; mv "$0.new" "$0"' "$file" "$TAG $1"
+    sync "$0.new"; mv "$0.new" "$0"' "$file" "$lines"
 }
 
 # A restored copy has forgotten commits that its node acknowledged. PostgreSQL updates the control
@@ -133,9 +149,10 @@ is_intact() {
   mark=$(read_owned "$data/quorate.identity") && [[ -n $mark && $mark == "$(identity_of "$data")" ]]
 }
 
-# Prints intact, replaced, or stray: it has written WAL on the timeline of another primary.
+# Prints intact, replaced, or stray: it has written WAL on the timeline of another primary, or
+# its rewind is unfinished.
 data_condition() {
-  if [[ -e $data/quorate.stray ]]; then
+  if [[ -e $data/quorate.stray ]] || is_half_rewound; then
     echo stray
   elif is_intact; then
     echo intact

@@ -38,20 +38,23 @@ ask_primary() {
   with_secrets timeout "${2:-4}" "$bindir/psql" -XqAtw -d "$primary replication=true" -c "$1"
 }
 
-# Sets the primary's `system` and `timeline`, and `theirs` to its branches.
+# Sets the primary's `system`, `timeline` and `history`, and `theirs` to its branches.
 read_primary_lineage() {
-  local answer history=
+  local answer
+  history=
   answer=$(ask_primary IDENTIFY_SYSTEM) || return
   IFS='|' read -r system timeline _ <<<"$answer"
   is_number "$timeline" || return
   ((timeline == 1)) || history=$(ask_primary "TIMELINE_HISTORY $timeline") || return
-  theirs=$(lineage "$timeline" <<<"${history#*|}")
+  history=${history#*|}
+  theirs=$(lineage "$timeline" <<<"$history")
 }
 
 # Prints how the data relates to the primary: follows, diverged, gap (the next WAL is gone), foreign
 # (it has another system identifier), or unknown (no primary answers, or the data cannot be read).
 # The optional arguments are the timeline and the end of the WAL: the control file understates it.
 compare_with_primary() (
+  ! is_half_rewound || exec echo diverged
   # The local facts come first: they might otherwise be newer than the primary's answer
   fields=$(as_owner "$bindir/pg_controldata" -D "$data") || exec echo unknown
   [[ -n ${primary:-} ]] || read_primary || exec echo unknown
@@ -65,18 +68,24 @@ compare_with_primary() (
   read_primary_lineage || exec echo unknown
   [[ $system == "$(field 'Database system identifier')" ]] || exec echo foreign
 
-  # True if the primary left timeline $1 before position $2
-  is_past_fork() {
-    local fork
+  # Sets `fork` to the position at which the primary left timeline $1
+  find_fork() {
     [[ $theirs =~ \ "$1"@[^\ ]+\ [0-9]+@([0-9A-F/]+) ]] || return
     fork=$(lsn_number "${BASH_REMATCH[1]}") || exec echo unknown
-    (($2 > fork))
+  }
+  is_past_fork() {
+    find_fork "$1" && (($2 > fork))
+  }
+  # A primary sends only WAL that is on its disk. If its WAL ends before the fork, it has lost some,
+  # and its pages may be newer than its WAL.
+  has_crashed_at_fork() {
+    find_fork "${branch%%@*}" && does_wal_end_at "$fork"
   }
   checkpoint=$(lsn_number "$(field 'Latest checkpoint location')") &&
     replayed=$(lsn_number "$(field 'Minimum recovery ending location')") || exec echo unknown
   # The control file of a crashed primary does not say where its WAL ends
-  if has_crashed_as_primary || [[ $theirs != "$ours"* || $theirs != "$branches"* ]] ||
-    has_stray_wal || is_past_fork "${1:-0}" "${2:-0}" ||
+  if [[ $theirs != "$ours"* || $theirs != "$branches"* ]] || has_stray_wal ||
+    { has_crashed_as_primary && ! has_crashed_at_fork; } || is_past_fork "${1:-0}" "${2:-0}" ||
     is_past_fork "$(field "Latest checkpoint's TimeLineID")" $((checkpoint + 1)) ||
     is_past_fork "$(field "Min recovery ending loc's timeline")" "$replayed"; then
     echo diverged

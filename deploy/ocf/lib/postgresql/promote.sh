@@ -4,13 +4,24 @@ is_primary() {
   [[ ! -e $data/standby.signal && $(ask_local -c "select pg_is_in_recovery()") == f ]]
 }
 
+# Call after `stand`, which judges no reports if the proof is overridden. If this copy has every
+# commit that the recorded primary acknowledged, this prints that primary's rule: "ACKS SERVERS".
+lossless_rule() {
+  [[ -n ${reports[$node]:-} && ${record[mode]} == sync && -z ${record[unproven]} ]] &&
+    ((record[acks] > 0 && (rank == BASE || rank == CURRENT))) &&
+    ((${branch##*@} <= record[generation])) || return 0
+  echo "${record[acks]} ${record[primary]},${record[standbys]}"
+}
+
 promote() {
+  local rule
   has_processes || start
   if ! is_primary; then
     read_record --latest && read_instances ||
       fail $OCF_ERR_GENERIC "the property ${sync_id}_SYNC_STATE cannot be read"
     stand || fail $OCF_ERR_GENERIC "it may lack acknowledged commits ($obstacle)"
-    record_promotion && tag_next_branch "${record[generation]}" &&
+    rule=$(lossless_rule)
+    record_promotion && tag_next_branch "${record[generation]}" "$rule" &&
       { is_intact || mark_intact; } || fail $OCF_ERR_GENERIC "the promotion cannot be recorded"
     as_owner "$bindir/pg_ctl" -s -D "$data" -W promote && await "$timeout_s" is_primary ||
       fail $OCF_ERR_GENERIC "PostgreSQL was not promoted: see its log"

@@ -3,8 +3,8 @@ COPYING=$sync_id-copying
 TURN_S=$((48 * 3600))
 
 # True if the server that answers as the primary is the recorded one. Returns 2 if that is unknown.
+# It sets the variables of read_primary_lineage.
 is_source_recorded() {
-  local system timeline theirs
   { [[ -n ${primary:-} ]] || read_primary; } && read_primary_lineage && read_record --latest ||
     return 2
   if [[ -n ${record[branch]} ]]; then
@@ -34,10 +34,20 @@ try_turn() {
 
 take_turn() {
   try_turn && return
-  echo "Waiting while another server is copied"
+  echo "Waiting while another server is copied" >&2
   until sleep $((2 + RANDOM % 4)) && try_turn; do ((SECONDS < TURN_S)) || return; done
 }
 
 end_turn() {
   private_attribute "$COPYING" --delete
+}
+
+# show_progress "copy|rewind PERCENT". The file lets the next start clear up after a killed job.
+show_progress() {
+  : >"$lock.progress"
+  sync_attribute rejoin --update "$1"
+}
+
+end_progress() {
+  [[ ! -e $lock.progress ]] || { sync_attribute rejoin --delete && rm -f "$lock.progress"; }
 }

@@ -59,13 +59,24 @@ scan_wal() {
   echo "$end"
 }
 
-# Sets `position` to the end of the valid WAL. Fails if the data needs more WAL to be consistent.
-read_wal_end() {
-  local fields file first needed start last_segment='' page_bytes
+# Sets `fields`, `segment_bytes`, `page_bytes`, the branch, and its `last_segment`.
+read_wal_layout() {
+  local file
   fields=$(as_owner "$bindir/pg_controldata" -D "$data") && read_branch || return
   segment_bytes=$(field 'Bytes per WAL segment') page_bytes=$(field 'WAL block size')
-  is_number "$segment_bytes" && is_number "$page_bytes" &&
-    ((page_bytes >= 1024 && segment_bytes >= page_bytes)) &&
+  last_segment=
+  printf -v file '%08X' "$timeline"
+  for file in "$data/pg_wal/$file"????????????????; do
+    if [[ ${file##*/} =~ ^[0-9A-F]{24}$ ]]; then last_segment=${file##*/}; fi
+  done
+  [[ -n $last_segment ]] && is_number "$segment_bytes" && is_number "$page_bytes" &&
+    ((page_bytes >= 1024 && segment_bytes >= page_bytes))
+}
+
+# Sets `position` to the end of the valid WAL. Fails if the data needs more WAL to be consistent.
+read_wal_end() {
+  local fields first needed start last_segment page_bytes
+  read_wal_layout &&
     [[ ! -e $data/backup_label && $(field 'Backup start location') == 0/0 ]] &&
     first=$(lsn_number "$(field 'Latest checkpoint location')") &&
     needed=$(lsn_number "$(field 'Minimum recovery ending location')") || return
@@ -73,11 +84,6 @@ read_wal_end() {
     [[ $branch =~ @(.*)@ ]] && first=$(lsn_number "${BASH_REMATCH[1]}") || return
     first=$((first - first % segment_bytes))
   fi
-  printf -v file '%08X' "$timeline"
-  for file in "$data/pg_wal/$file"????????????????; do
-    if [[ ${file##*/} =~ ^[0-9A-F]{24}$ ]]; then last_segment=${file##*/}; fi
-  done
-  [[ -n $last_segment ]] || return
   # The replay has read all WAL before `needed`
   for start in $((needed - needed % segment_bytes - segment_bytes)) "$first"; do
     ((start >= first)) && position=$(scan_wal "$start") || continue
@@ -85,6 +91,24 @@ read_wal_end() {
     return
   done
   return 1
+}
+
+# True if the valid WAL ends at position $1, and nothing was written after it. A damaged record also
+# ends the valid WAL, but pages may then have the changes of later ones.
+does_wal_end_at() {
+  local fields last_segment page_bytes segment_bytes position room at file address
+  read_wal_layout || return
+  room=$(((page_bytes - $1 % page_bytes) % page_bytes))
+  ((room == 0)) || limit_s=$READ_S as_owner cmp -s -n "$room" -i "$(($1 % segment_bytes)):0" \
+    "$data/pg_wal/$(segment_name "$1")" /dev/zero || return
+  # The header of a page has its position. That of a recycled page is lower.
+  for at in $(($1 + room)) $(($1 - $1 % segment_bytes + segment_bytes)); do
+    file=$data/pg_wal/$(segment_name "$at")
+    [[ -e $file ]] || continue
+    address=$(limit_s=$READ_S as_owner od -An -t u8 -j $((at % segment_bytes + 8)) -N 8 "$file") &&
+      [[ ${address// /} != "$at" ]] || return
+  done
+  read_wal_end && ((position == $1))
 }
 
 # Sets `position`, and `replayed` as exactly as the title of the startup process tells it.
