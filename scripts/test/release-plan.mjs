@@ -39,7 +39,7 @@ export const SHARDS = {
   operations: list(
     "administration nodes interfaces outside-clients on-call console rolling loopback",
   ),
-  upgrades: list("upgrade database-upgrade weak-key shared-secrets"),
+  upgrades: list("upgrade database-cuts database-upgrade weak-key shared-secrets"),
   packages: list("bus bus-disk debian-servers containers container-hosts rpm ansible guide"),
   publishing: list("release-folder apt-repository dnf-repository npm-package"),
   soak: list("more-bus more-fence-races more-unit-moves"),

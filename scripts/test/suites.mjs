@@ -462,6 +462,9 @@ const SYSTEM = [
     ]),
     isRepetition: true,
   })),
+  machines("database-cuts", "a power cut of each node in each step of `database create`", 1500, [
+    "systemd/database-cuts/*",
+  ]),
   machines("database-upgrade", "both databases of the last release are upgraded", 600, [
     "systemd/database-steps/upgrade",
   ]),

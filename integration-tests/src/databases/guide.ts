@@ -6,7 +6,7 @@ import { guideSteps, machinesOf } from "../testbed/guide-steps.ts";
 import { DEBIAN_12, selectedDebian } from "@quorate/fixtures/debian-release";
 import { installation } from "@quorate/fixtures/installation";
 
-const PAGES = ["databases.md", "database-jobs.md"];
+const PAGES = ["recipes/databases.md", "recipes/database-jobs.md", "reference/postgresql.md"];
 const POSTGRESQL_RECIPE = "/usr/lib/quorate/deploy/examples/postgresql.crm";
 
 /** Runs the steps of the section with this title. Debian 13 gets PostgreSQL 17, as the page says. */
@@ -16,7 +16,7 @@ export async function followSection(
   { edit = (text) => text }: { readonly edit?: (text: string) => string } = {},
 ): Promise<void> {
   const sections = PAGES.flatMap((name) =>
-    readFileSync(join(installation.root, "docs", "recipes", name), "utf8").split(/^(?=## )/m),
+    readFileSync(join(installation.root, "docs", name), "utf8").split(/^(?=## )/m),
   );
   const section = edit(sections.find((one) => one.startsWith(`## ${title}\n`)) ?? "");
   const hasVersion17 = title.includes("PostgreSQL") && selectedDebian() !== DEBIAN_12;

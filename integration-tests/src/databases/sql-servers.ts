@@ -22,7 +22,7 @@ const POSTMASTER = "$(head -n 1 /var/lib/postgresql/*/main/postmaster.pid)";
 const REPLAYER = `$(pgrep --parent "${POSTMASTER}" --full startup)`;
 
 export const POSTGRESQL: SqlServer = {
-  section: "PostgreSQL",
+  section: "PostgreSQL by hand",
   primitive: "postgresql",
   clone: "postgresql-ha",
   port: 5432,

@@ -3,6 +3,7 @@ import type { NodeName } from "@quorate/core";
 import type { Database } from "./find-database.ts";
 import type { DebianCluster } from "./job.ts";
 import type { SyncRecord } from "./record.ts";
+import type { Control } from "./rejoin/ports.ts";
 import type { Change } from "./resources.ts";
 import { type Calls, callsOf } from "./task.ts";
 
@@ -22,13 +23,6 @@ export interface Files {
   diskOf(path: string): string;
 }
 
-export interface ControlFile {
-  readonly system: string;
-  readonly isShutDown: boolean;
-  readonly timeline: number;
-  readonly checkpoint: bigint;
-}
-
 /** The position is that of the WAL which a primary has written, or a standby has applied. */
 export interface ServerState {
   readonly isInRecovery: boolean;
@@ -38,7 +32,7 @@ export interface ServerState {
 
 export interface Tools {
   /** Returns null unless the directory has a readable control file. */
-  readControl(directory: string): ControlFile | null;
+  readControl(directory: string): Control | null;
   /** Runs pg_createcluster, which also writes the configuration directory. */
   createCluster(options: { readonly directory: string; readonly locale: string }): void;
   /** Copies a server into an empty directory, and returns the number of bytes. */
@@ -82,6 +76,12 @@ export interface CopyStatus {
   readonly startFailure: string | null;
 }
 
+export interface CopyFault {
+  readonly node: NodeName | null;
+  readonly text: string;
+  readonly isSetup: boolean;
+}
+
 export interface SharedText {
   readonly path: string;
   /** Default: the file as this node has it. */
@@ -93,8 +93,8 @@ export interface Cluster {
   readDefinition(): { readonly database: Database | null; readonly record: SyncRecord };
   /** Returns an entry for each node that is online. */
   readCopies(): readonly CopyStatus[];
-  /** Checks the running copies anew, and returns the faults that hold work. */
-  findFaults(): readonly { readonly node: NodeName | null; readonly text: string }[];
+  /** Checks the running copies anew. `isSetup` marks a fault of the settings or access rules. */
+  findFaults(): readonly CopyFault[];
   /** `check` fails as the change would, and has the agents validate it. */
   change(changes: readonly Change[], mode: "check" | "store"): void;
   cleanUp(node: NodeName): void;

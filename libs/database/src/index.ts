@@ -1,7 +1,7 @@
 export { splitRules, withSettings } from "./config-text.ts";
 export { findDatabases, readRecord } from "./find-database.ts";
 export type { Database } from "./find-database.ts";
-export type { Cluster, ControlFile, CopyStatus, Files, Host, SharedText, Tools } from "./host.ts";
+export type { Cluster, CopyStatus, Files, Host, SharedText, Tools } from "./host.ts";
 export type { DebianCluster, Job } from "./job.ts";
 export {
   DEFAULT_PORT,
@@ -33,10 +33,11 @@ export {
 export type { Situation } from "./plans/plan-upkeep.ts";
 export { COPY_MS } from "./plans/planned-steps.ts";
 export type { Plan } from "./plans/planned-steps.ts";
-export type { Copy, RejoinPorts, Relation, Route, SourceState } from "./rejoin/ports.ts";
+export type { Control, Copy, RejoinPorts, Relation, Route, SourceState } from "./rejoin/ports.ts";
 export { parseControl, parsePercent, parseRewind } from "./rejoin/program-output.ts";
 export { rejoin } from "./rejoin/rejoin.ts";
 export type { RejoinJob, RejoinOutcome } from "./rejoin/rejoin.ts";
+export { parseRecord } from "./record.ts";
 export { RECOVERY_TARGETS } from "./steps/first-copy.ts";
 export { isInterruptible, runStep } from "./steps/run-step.ts";
 export { SURVEYED_SETTINGS } from "./survey.ts";

@@ -28,17 +28,6 @@ export function addDatabase(job: CreateJob): readonly Change[] {
     ...(job.rewinds && { rewind: "true" }),
     ...(readAddress !== null && { readable_attribute: readable }),
   };
-  const order = (id: string, first: string, then: string): Change =>
-    constraint("order", {
-      id,
-      first: clone,
-      "first-action": first,
-      // oxlint-disable-next-line unicorn/no-thenable -- the name of the CIB's attribute
-      then: address,
-      "then-action": then,
-      kind: "Mandatory",
-      symmetrical: "false",
-    });
   return [
     {
       kind: "create",
@@ -58,8 +47,8 @@ export function addDatabase(job: CreateJob): readonly Change[] {
       "with-rsc-role": "Promoted",
       score: "INFINITY",
     }),
-    order(`${name}-promoted-first`, "promote", "start"),
-    order(`${name}-demoted-first`, "demote", "stop"),
+    order(`${name}-promoted-first`, [clone, "promote"], [address, "start"]),
+    order(`${name}-demoted-first`, [clone, "demote"], [address, "stop"]),
     ...(readAddress === null ? [] : addReadAddress(name, readAddress, job.prefix)),
   ];
 }
@@ -69,7 +58,7 @@ export function addDatabase(job: CreateJob): readonly Change[] {
  * keeps the address on one standby, but not on the primary.
  */
 function addReadAddress(name: ResourceId, ip: string, prefix: number): readonly Change[] {
-  const { readAddress, readable } = namesOf(name);
+  const { clone, readAddress, readable } = namesOf(name);
   const location = (id: string, score: string, test: string): Change => ({
     ...constraint("location", { id: `${readAddress}-${id}`, rsc: readAddress }),
     rules: [`<rule score="${score}"><expression attribute="${readable}" ${test}/></rule>`],
@@ -78,7 +67,24 @@ function addReadAddress(name: ResourceId, ip: string, prefix: number): readonly 
     addAddress(readAddress, { ip, prefix, meta: { "resource-stickiness": "10" } }),
     location("at-a-server", "-INFINITY", 'operation="not_defined"'),
     location("at-a-standby", "100", 'operation="eq" value="2"'),
+    // Health then knows that this address is meant to be down while the database is disabled
+    order(`${name}-started-first`, [clone, "start"], [readAddress, "start"]),
   ];
+}
+
+type Action = readonly [resource: ResourceId, action: string];
+
+function order(id: string, [first, firstAction]: Action, [next, nextAction]: Action): Change {
+  return constraint("order", {
+    id,
+    first,
+    "first-action": firstAction,
+    // oxlint-disable-next-line unicorn/no-thenable -- the name of the CIB's attribute
+    then: next,
+    "then-action": nextAction,
+    kind: "Mandatory",
+    symmetrical: "false",
+  });
 }
 
 function addAddress(

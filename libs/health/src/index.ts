@@ -169,7 +169,7 @@ export { type NodeAddress, nodeAddressIssues } from "./shared-addresses.ts";
 export { type DeviceReport, missingDeviceIssues } from "./missing-devices.ts";
 export { DEVICES_MAX, questionAbout } from "./node-evidence.ts";
 export type { NodeEvidence, NodeQuestion } from "./node-evidence.ts";
-export { bootIssues, bootSubjectsOf, isMount } from "./preflight/boot-starts.ts";
+export { DEBIAN_SERVER, bootIssues, bootSubjectsOf, isMount } from "./preflight/boot-starts.ts";
 export type { BootStart, BootSubject } from "./preflight/boot-starts.ts";
 export { UNITS_OF_AGENTS } from "./preflight/daemon-units.ts";
 export { bootMountsIn, fstabStarts } from "./preflight/fstab.ts";

@@ -216,6 +216,21 @@ test("checks alert agents without running them", async () => {
   expect(existsSync(join(dir, "ran"))).toBe(false);
 });
 
+test.each([
+  ["auto", 1],
+  ["# auto\ndisabled", 0],
+])("postgresql.service starts a server only as its start.conf says: %j", async (mode, count) => {
+  script("etc/systemd/system/multi-user.target.wants", "postgresql.service", "");
+  script("etc/postgresql/15/shop", "start.conf", mode);
+  const parameters = { start_opts: "-c config_file=/etc/postgresql/15/shop/postgresql.conf" };
+  const agent = { standard: "ocf", provider: "quorate", type: "postgresql", parameters };
+  const need = { resource: "shop", name: "ocf:quorate:postgresql", isCloned: true, ...everywhere };
+  const needs = { ...nothing, agents: [{ ...need, ...agent }] };
+  const options = { node: "here", version: "1.0.0", paths, run, peers: null, needs };
+  const facts = await gatherFacts({ ...options, etcDirectory: join(dir, "etc") });
+  expect(facts.bootStarts).toHaveLength(count);
+});
+
 test("a machine reports the enabled unit of a daemon that the cluster manages", async () => {
   script("resource.d/heartbeat", "nginx", "exit 0");
   script("etc/systemd/system/multi-user.target.wants", "nginx.service", "");

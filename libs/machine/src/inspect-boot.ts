@@ -1,10 +1,11 @@
 /** Finds the enabled units, and the lines of /etc/fstab, that start resources at boot. */
-import { stat } from "node:fs/promises";
+import { constants, open, stat } from "node:fs/promises";
 import { join } from "node:path";
 import {
   type AgentNeed,
   type BootStart,
   type BootSubject,
+  DEBIAN_SERVER,
   type Fact,
   type NodeFacts,
   bootMountsIn,
@@ -28,6 +29,7 @@ type Inspected = UnitFindings & Pick<BootSubject, "resource">;
 
 /** The most resources in one question to systemd. */
 const BATCH_MAX = 50;
+const START_CONF_BYTES_MAX = 4_096;
 /** Any other path may be on a file system that hangs. */
 const LOCAL_PATH = /^\/(?:dev|run)\//;
 
@@ -71,7 +73,8 @@ async function unitFindings(
   subjects: readonly BootSubject[],
   { run, etcDirectory }: Host,
 ): Promise<readonly Inspected[]> {
-  const daemons = subjects.filter((one) => !isMount(one));
+  const areLeftOut = await Promise.all(subjects.map((one) => isLeftOut(one, etcDirectory)));
+  const daemons = subjects.filter((one, at) => !isMount(one) && !areLeftOut[at]);
   const batches = Map.groupBy(daemons, (_, at) => Math.floor(at / BATCH_MAX)).values();
   const found = await inspector.each<BootSubject[], Inspected>(batches, async (batch) => {
     const findings = await inspectUnits(batch, run, etcDirectory);
@@ -79,6 +82,18 @@ async function unitFindings(
   });
   if (found.length < daemons.length) inspector.note("programs", "some units were not checked");
   return found;
+}
+
+/** Debian's `postgresql.service` starts only the servers whose `start.conf` says `auto`. */
+async function isLeftOut({ parameters }: BootSubject, etc = "/etc"): Promise<boolean> {
+  const directory = parameters[DEBIAN_SERVER];
+  if (directory === undefined) return false;
+  // The database's account owns the file, and may have made it a pipe or a device
+  const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
+  await using file = await open(join(etc, directory, "start.conf"), flags).catch(() => null);
+  if (file === null || !(await file.stat()).isFile()) return false;
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(START_CONF_BYTES_MAX));
+  return /^\s*(?:disabled|manual)\b/m.test(buffer.toString("latin1", 0, bytesRead));
 }
 
 function unitStarts(units: readonly Inspected[]): readonly BootStart[] {

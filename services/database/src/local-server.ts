@@ -1,6 +1,6 @@
 /** Thin calls of PostgreSQL's programs for one server on this node. */
 import { QuorateError } from "@quorate/core";
-import { type ControlFile, type Server, positionOf } from "@quorate/database";
+import { type Control, type Server, parseControl } from "@quorate/database";
 import type { Account } from "./account.ts";
 
 export interface LocalServer {
@@ -8,7 +8,7 @@ export interface LocalServer {
   query(sql: string, options?: QueryOptions): Promise<string>;
   /** Returns the value of a query that gives JSON. */
   queryJson<Value>(sql: string): Promise<Value>;
-  readControl(directory: string): Promise<ControlFile | null>;
+  readControl(directory: string): Promise<Control | null>;
   configured(name: string): Promise<string>;
   isRunning(): Promise<boolean>;
   isAccepting(): Promise<boolean>;
@@ -112,17 +112,4 @@ export function complaintIn(output: string, lineCount: number = COMPLAINT_LINES)
 
 export function sqlText(text: string): string {
   return `E'${text.replaceAll("\\", "\\\\").replaceAll("'", "''")}'`;
-}
-
-function parseControl(output: string): ControlFile | null {
-  const field = (name: string): string =>
-    new RegExp(`^${name}: *(.*)$`, "m").exec(output)?.[1] ?? "";
-  const system = field("Database system identifier");
-  const timeline = Number(field("Latest checkpoint's TimeLineID"));
-  const checkpoint = positionOf(field("Latest checkpoint location"));
-  // pg_controldata only warns of a wrong checksum
-  if (/WARNING/.test(output) || !/^\d+$/.test(system) || !(timeline > 0) || checkpoint === null)
-    return null;
-  const isShutDown = field("Database cluster state") === "shut down";
-  return { system, isShutDown, timeline, checkpoint };
 }

@@ -78,7 +78,9 @@ describe.runIf(HAS_MACHINES)("the recipe for one's own application", { timeout: 
   });
 
   test("the orders work as typed, on the recipe for PostgreSQL", async () => {
-    await followSection("PostgreSQL", cluster().machines);
+    await followSection("PostgreSQL", cluster().machines, {
+      edit: (text) => text.replace("create shop", "create postgresql"),
+    });
     await follow("An application that needs a database");
     await on("node1", HEALTHY);
     expect(await nodeOf(cluster(), "postgresql-address")).toBe("node1");

@@ -15,6 +15,6 @@ monitor power 60s
 `;
 
 export async function configureSite(cluster: ObservedCluster): Promise<void> {
-  await followSection("PostgreSQL", cluster.machines);
+  await followSection("PostgreSQL by hand", cluster.machines);
   await cluster.machine("node1").must(`quorate configure <<'END'${DEPENDENT_GROUP}END`);
 }

@@ -9,6 +9,8 @@ export interface Control {
   /** The system identifier, without a sign. */
   readonly system: string;
   readonly isShutDown: boolean;
+  /** The position of the last checkpoint. */
+  readonly checkpoint: bigint | null;
   readonly checkpointTimeline: number;
   /** True with data checksums or `wal_log_hints`. */
   readonly logsHints: boolean;

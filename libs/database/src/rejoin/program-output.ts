@@ -23,6 +23,7 @@ export function parseControl(text: string): Control | null {
   return {
     system,
     isShutDown: /^shut down( in recovery)?$/.test(fields.get("Database cluster state") ?? ""),
+    checkpoint: positionOf(fields.get("Latest checkpoint location") ?? ""),
     checkpointTimeline: Number(timeline),
     logsHints: checksums !== "0" || fields.get("wal_log_hints setting") === "on",
     segmentBytes: BigInt(bytes),

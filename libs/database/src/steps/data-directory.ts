@@ -76,9 +76,13 @@ export function* readStopped({
   dataDirectory,
 }: Server): Task<Pick<RecordedSource, "system" | "branch" | "end">> {
   const control = yield* host.readControl(dataDirectory);
-  if (control?.isShutDown !== true || (yield* host.isRunning()))
+  if (control?.isShutDown !== true || control.checkpoint === null || (yield* host.isRunning()))
     fail(`the server in ${dataDirectory} has not been shut down in order`);
-  const { system, timeline, checkpoint } = control;
+  // The WAL of a standby goes on after its last checkpoint
+  for (const signal of ["standby.signal", "recovery.signal"])
+    if ((yield* host.read(`${dataDirectory}/${signal}`)) !== null)
+      fail(`the server in ${dataDirectory} is not a primary: it has a ${signal}`);
+  const { system, checkpointTimeline: timeline, checkpoint } = control;
   const file = `${dataDirectory}/pg_wal/${historyFileName(timeline)}`;
   const history = timeline === 1 ? "" : yield* host.read(file);
   if (history === null) fail(`${file} is missing. Restore it from the archive`);

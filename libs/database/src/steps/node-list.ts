@@ -14,7 +14,7 @@ import type { Task } from "../task.ts";
 import { discardUnfinished, hasOwnData, setAside } from "./data-directory.ts";
 import { copyData } from "./first-copy.ts";
 import { prepareNode } from "./prepare-node.ts";
-import { awaitStop, awaitStopped } from "./running-copies.ts";
+import { awaitStopped, clearFailedStart } from "./running-copies.ts";
 import { type StepInput, type StepResult, awaitNone } from "./step.ts";
 
 type NodeJob = AddNodeJob | RemoveNodeJob;
@@ -40,15 +40,15 @@ export function* listNodes({ job }: StepInput<AddNodeJob>): Task<StepResult> {
   return {};
 }
 
-export function* admitNode(input: StepInput<AddNodeJob>): Task<StepResult> {
-  const { job } = input;
+export function* admitNode({ job }: StepInput<AddNodeJob>): Task<StepResult> {
   yield* awaitNone(RECORD_MS, function* () {
     const { acks, primary, standbys = "" } = (yield* host.readDefinition()).record;
     const isNamed = acks === "0" || [primary, ...standbys.split(",")].includes(job.node);
     return isNamed ? null : "the primary to record the new standby";
   });
   yield* host.change(replacePlacement(job), "store");
-  return yield* awaitStop(input);
+  yield* clearFailedStart(job.node);
+  return {};
 }
 
 export function* excludeNode({ job }: StepInput<NodeJob>): Task<StepResult> {

@@ -22,7 +22,13 @@ import {
   stopAll,
   undoRestore,
 } from "./restore.ts";
-import { awaitCommit, awaitCurrent, awaitSpare, awaitStop, recopy } from "./running-copies.ts";
+import {
+  awaitCommit,
+  awaitCurrent,
+  awaitSpare,
+  awaitReplacement,
+  recopy,
+} from "./running-copies.ts";
 import type { Step, StepInput, StepResult } from "./step.ts";
 
 type Verb = Job["verb"];
@@ -49,7 +55,7 @@ const STEPS: { readonly [V in Verb]: Table<V> } = {
     exclude: excludeNode,
   },
   "remove-node": { exclude: excludeNode, reload: reloadServer },
-  restart: { "await-spare": awaitSpare, stop: awaitStop, "await-current": awaitCurrent },
+  restart: { "await-spare": awaitSpare, stop: awaitReplacement, "await-current": awaitCurrent },
   recopy: { recopy, "await-current": awaitCurrent },
   restore: {
     "stop-all": stopAll,

@@ -15,22 +15,25 @@ const SPARE_MS = 120_000;
 /** Waits until the other copies can serve without this node's. */
 export function* awaitSpare({ job, node }: StepInput<Job>): Task<StepResult> {
   yield* awaitNone(SPARE_MS, function* () {
-    const copies = yield* host.readCopies();
-    const others = copies.filter((one) => one.node !== node && job.nodes.includes(one.node));
-    const isPrimary = copies.some((one) => one.node === node && one.role === "primary");
-    if (isPrimary && !others.some((one) => one.role === "standby" && one.isPromotable))
-      return "a standby that can be promoted";
-    return yield* findLaggard(job.nodes);
+    const own = (yield* host.readCopies()).find((one) => one.node === node);
+    const unscored = own?.role === "primary" ? yield* findUnscored(job.nodes) : null;
+    return unscored ?? (yield* findLaggard(job.nodes, { needsSetup: true }));
   });
   return {};
 }
 
-/** The run keeps the copy stopped meanwhile. A failed start would keep it from returning. */
-export function* awaitStop({ node }: Pick<StepInput<Job>, "node">): Task<StepResult> {
+/** The run keeps the copy stopped meanwhile, so that a primary does not get its role back. */
+export function* awaitReplacement({ job, node }: StepInput<Job>): Task<StepResult> {
   yield* awaitStopped([node]);
-  const own = (yield* host.readCopies()).find((one) => one.node === node);
-  if (own?.startFailure != null) yield* host.cleanUp(node);
+  yield* awaitNone(STOP_MS, () => findLaggard(job.nodes.filter((one) => one !== node)));
+  yield* clearFailedStart(node);
   return {};
+}
+
+/** A failed start would keep the copy from returning. */
+export function* clearFailedStart(node: NodeName): Task {
+  const own = (yield* host.readCopies()).find((one) => one.node === node);
+  if (own !== undefined && own.startFailure !== null) yield* host.cleanUp(node);
 }
 
 export function* awaitStopped(nodes: readonly NodeName[]): Task {
@@ -50,18 +53,28 @@ export function* awaitCurrent({ node }: StepInput<Job>): Task<StepResult> {
 export function* awaitCommit({ job, node }: StepInput<CreateJob>): Task<StepResult> {
   yield* awaitNone(CATCH_UP_MS, () => findLaggard(job.nodes));
   yield* host.commitAt(replicationLogin(job.server, job.address, node));
+  yield* awaitNone(SPARE_MS, () => findUnscored(job.nodes));
   return {};
 }
 
 export function* recopy(input: StepInput<Job>): Task<StepResult> {
   yield* awaitStopped([input.node]);
   const text = yield* host.recopy();
-  yield* awaitStop(input);
+  yield* clearFailedStart(input.node);
   return { text };
 }
 
+function* findUnscored(nodes: readonly NodeName[]): Task<string | null> {
+  const copies = yield* host.readCopies();
+  const unscored = copies.find((one) => nodes.includes(one.node) && !one.isPromotable);
+  return unscored === undefined ? null : `a promotion score for ${unscored.node}`;
+}
+
 /** Returns null if there is a primary, and the copies of these nodes are current. */
-function* findLaggard(nodes: readonly NodeName[]): Task<string | null> {
+function* findLaggard(
+  nodes: readonly NodeName[],
+  { needsSetup = false } = {},
+): Task<string | null> {
   const copies = yield* host.readCopies();
   for (const node of nodes) {
     const { role = "stopped", startFailure = null } = copies.find((one) => one.node === node) ?? {};
@@ -71,6 +84,8 @@ function* findLaggard(nodes: readonly NodeName[]): Task<string | null> {
   }
   if (!copies.some(({ role }) => role === "primary")) return "a primary";
   const faults = yield* host.findFaults();
-  const fault = faults.find(({ node }) => node === null || nodes.includes(node));
-  return fault === undefined ? null : `replication: ${fault.text}`;
+  const fault = faults.find(
+    ({ node, isSetup }) => (node === null || nodes.includes(node)) && (needsSetup || !isSetup),
+  );
+  return fault === undefined ? null : `replication. ${fault.text}`;
 }

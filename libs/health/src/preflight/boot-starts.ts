@@ -28,6 +28,9 @@ export interface BootIssue extends Issue {
 type Machine = Pick<DeviceReport, "node" | "bootStarts">;
 
 const MOUNT_PARAMETERS = ["device", "directory", "fstype", "options", "run_fsck", "force_clones"];
+const DEBIAN_POSTGRESQL = /config_file=\/etc\/(postgresql\/\d+\/\w[\w.-]*)\/postgresql\.conf/;
+/** A subject's parameter: the directory below /etc whose `start.conf` decides what Debian starts. */
+export const DEBIAN_SERVER = "debian-server";
 /** The most causes in one message. */
 const CAUSES_MAX = 3;
 
@@ -36,6 +39,9 @@ export function bootSubjectsOf(needs: Iterable<AgentNeed>): readonly BootSubject
   return [...needs].flatMap((need) => {
     const { resource, standard, type, isCloned } = need;
     const subject = { resource, standard, type, isCloned, parameters: {} };
+    const server = DEBIAN_POSTGRESQL.exec(need.parameters["start_opts"] ?? "")?.[1];
+    if (server !== undefined && UNITS_OF_AGENTS.get(type)?.includes("postgresql"))
+      return { ...subject, parameters: { [DEBIAN_SERVER]: server } };
     if (!isMount(need)) return standard !== "ocf" || UNITS_OF_AGENTS.has(type) ? subject : [];
     const pairs = Object.entries(need.parameters).filter(([name]) =>
       MOUNT_PARAMETERS.includes(name),

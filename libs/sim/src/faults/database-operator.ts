@@ -2,8 +2,9 @@
  * An administrator who starts, resumes and aborts database runs while faults occur. After the
  * faults, the last run is resumed or aborted, and must then end without force.
  */
-import type { NodeName, Prng } from "@quorate/core";
-import { DEFAULT_RUN_OPTIONS } from "@quorate/policy-engine";
+import type { BootId, NodeName, Prng } from "@quorate/core";
+import type { Work } from "@quorate/database";
+import { DEFAULT_RUN_OPTIONS, type HelperResult } from "@quorate/policy-engine";
 import {
   type PlannedStep,
   type RollingRun,
@@ -12,6 +13,7 @@ import {
   nodesOfWork,
 } from "@quorate/replica";
 import { checkStopMarks } from "../checks/stop-marks.ts";
+import { ModelSite, type ModelStep } from "../database/model-site.ts";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
 import type { Conduct } from "../world/database-helpers.ts";
@@ -20,17 +22,32 @@ const DATABASE = "db";
 const LETTERS = "abcdefgh";
 const STEP_TIMEOUT_MS = 5_000;
 const CHECK_MS = 100;
+const CALLS_PER_CUT = 150;
+
+interface Model {
+  readonly site: ModelSite;
+  /** The boot of each node that its model machine knows. */
+  readonly boots: Map<NodeName, BootId>;
+}
 
 export class DatabaseOperator {
   readonly #world: World;
   readonly #prng: Prng;
+  /** By the text of the job. */
+  readonly #models = new Map<string, Model>();
   /** The action on a halted run after the faults. Null until then. */
   #ending: "resume" | "abort" | null = null;
 
   constructor(world: World, prng: Prng) {
     this.#world = world;
     this.#prng = prng;
-    world.helpers.conduct = (_node, { action }) => this.#drawConduct(action);
+    world.helpers.conduct = (node, order) => {
+      const conduct = this.#drawConduct(order.action);
+      const model = this.#models.get(order.job);
+      if (model === undefined) return conduct;
+      const finish = (): HelperResult => this.#perform(model, { ...order, node: node.name });
+      return { ...conduct, finish };
+    };
     this.#act();
     this.#check();
   }
@@ -86,6 +103,40 @@ export class DatabaseOperator {
   }
 
   #start(): RunChange {
+    const isReal = this.#world.names.length > 1 && this.#prng.below(2) === 0;
+    const work = isReal ? this.#planCreation() : this.#drawWork();
+    const nodes = nodesOfWork(work);
+    return { kind: "start", runKind: "database", options: DEFAULT_RUN_OPTIONS, nodes, work };
+  }
+
+  /** Plans the real steps of `quorate database create`, for model machines. */
+  #planCreation(): Work {
+    const { names, nodes } = this.#world;
+    const first = this.#prng.below(names.length);
+    const origin = this.#prng.below(2) === 0 ? "new" : "adopted";
+    const order = [...names.slice(first), ...names.slice(0, first)];
+    const site = new ModelSite(order, origin, String(this.#models.size));
+    const boots = new Map(names.map((name) => [name, nodes.get(name)!.bootId]));
+    this.#models.set(site.work.job, { site, boots });
+    const hasten = (step: PlannedStep): PlannedStep => ({ ...step, timeoutMs: STEP_TIMEOUT_MS });
+    return { ...site.work, steps: site.work.steps.map(hasten), undo: site.work.undo.map(hasten) };
+  }
+
+  /** The model machines first catch up with the power cuts. Some steps end after a few calls. */
+  #perform({ site, boots }: Model, step: ModelStep): HelperResult {
+    for (const [name, machine] of site.machines) {
+      const { bootId } = this.#world.nodes.get(name)!;
+      if (boots.get(name) !== bootId) machine.reboot();
+      boots.set(name, bootId);
+    }
+    const isCut = (): boolean => this.#ending === null && this.#prng.below(CALLS_PER_CUT) === 0;
+    const result = site.perform({ ...step, isCut });
+    return result.outcome === "ok"
+      ? { outcome: "ok", detail: result.text, facts: result.facts }
+      : { outcome: "failed", detail: result.text, facts: {} };
+  }
+
+  #drawWork(): Work {
     const prng = this.#prng;
     const stepsOf = (prefix: string, length: number): PlannedStep[] =>
       Array.from({ length }, (_, at) => ({
@@ -96,7 +147,7 @@ export class DatabaseOperator {
         stopsCopy: prng.below(prefix === "step" ? 2 : 6) === 0,
         timeoutMs: STEP_TIMEOUT_MS,
       }));
-    const work = {
+    return {
       database: DATABASE,
       verb: "create",
       job: "{}",
@@ -104,8 +155,6 @@ export class DatabaseOperator {
       steps: stepsOf("step", 1 + prng.below(LETTERS.length)),
       undo: stepsOf("undo", prng.below(4)),
     };
-    const nodes = nodesOfWork(work);
-    return { kind: "start", runKind: "database", options: DEFAULT_RUN_OPTIONS, nodes, work };
   }
 
   #drawNode(): NodeName {

@@ -13,7 +13,7 @@ import {
   namesOf,
   readRecord,
 } from "@quorate/database";
-import { blocksWork, replicationFindings } from "@quorate/health";
+import { unacceptedFindings } from "@quorate/health";
 
 export interface ClusterParts {
   readonly client: QuorateClient;
@@ -42,9 +42,11 @@ export function clusterCalls(parts: ClusterParts): Performers<Cluster> {
     readCopies: async () => copyStatuses(await client.status(), job.name),
     async findFaults() {
       const copies = (await client.replication()).filter((one) => one.primitive === job.name);
-      return replicationFindings(copies)
-        .filter((one) => blocksWork(one) || one.reason === "unchecked")
-        .map((one) => ({ node: one.node ?? null, text: one.summary }));
+      return unacceptedFindings(copies).map(({ node, kind, summary }) => ({
+        node,
+        text: summary,
+        isSetup: kind !== "replication",
+      }));
     },
     async change(intents, mode) {
       const how = mode === "check" ? { dryRun: true } : ({ refuses: "unchecked" } as const);

@@ -35,6 +35,8 @@ interface Edit extends Candidate {
   readonly shared: ListedFile | null;
 }
 
+/** A setting or a rule may hold a password. */
+const FILE_MODE = 0o640;
 const HELP = `
 Each node first starts an empty server with the new files. Only if all succeed
 are the files shared, and the running servers reloaded.`;
@@ -154,9 +156,9 @@ async function share(
 ): Promise<string[]> {
   const client = await cli.client();
   for (const { path, text, shared } of edits) {
-    const { group = owner, mode = 0o640, version: expected = 0 } = shared ?? {};
+    const { group = owner, version: expected = 0 } = shared ?? {};
     const content = Buffer.from(text, "latin1");
-    const file = { path, content, owner, group, mode, makesDirectory: false };
+    const file = { path, content, owner, group, mode: FILE_MODE, makesDirectory: false };
     await client.shareFile({ file, expected, by: cli.environment.user });
   }
   const files = await client.listFiles({ paths: edits.map(({ path }) => path) });

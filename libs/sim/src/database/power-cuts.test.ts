@@ -1,0 +1,106 @@
+/** Cuts the power of each node before each call of `quorate database create`. */
+import { describe, expect, test } from "vitest";
+import { DEFAULT_SERVER } from "./model-machine.ts";
+import { ModelSite } from "./model-site.ts";
+
+const NODES = ["n1", "n2", "n3"];
+
+/** Performs the steps from `from` on. Returns the one in which the run halts, or null at its end. */
+function advance(site, run, steps, from, isCut = () => false) {
+  for (let at = from; at < steps.length; at += 1) {
+    const result = site.perform({ ...steps[at], facts: run.facts, isCut: () => isCut(steps[at]) });
+    if (result.outcome !== "ok") return { at, ...result };
+    run.facts = { ...run.facts, ...result.facts };
+  }
+  return null;
+}
+
+/** Yields a site for each call and node, in which that node has lost its power before that call. */
+function* interrupted(origin) {
+  for (let calls = 0; ; calls += 1) {
+    for (const victim of NODES) {
+      const site = new ModelSite(NODES, origin);
+      const run = { facts: {} };
+      let left = calls;
+      const halt = advance(site, run, site.work.steps, 0, () => left-- === 0);
+      if (halt === null) return;
+      expect(halt.outcome).toBe("cut");
+      site.machines.get(victim).reboot();
+      const title = `${victim} before ${halt.text} in step ${halt.at}`;
+      yield { site, run, title, resumeFrom: site.work.steps[halt.at].resumeFrom };
+    }
+  }
+}
+
+describe.each(["new", "adopted"])("a %s database", (origin) => {
+  test("is completed by a resume after a power cut of any node at any point", () => {
+    let count = 0;
+    for (const { site, run, title, resumeFrom } of interrupted(origin)) {
+      expect(advance(site, run, site.work.steps, resumeFrom), title).toBeNull();
+      expect(site.isHandedOver, title).toBe(true);
+      count += 1;
+    }
+    expect(count).toBeGreaterThan(300);
+  });
+
+  test("is undone by an abort after such a cut, unless the cluster runs it already", () => {
+    const before = new ModelSite(NODES, origin).source;
+    const configOf = ({ entries }) =>
+      [...entries].filter(([path]) => path.startsWith(DEFAULT_SERVER.configDirectory)).toSorted();
+    for (const { site, run, title } of interrupted(origin)) {
+      const dataOf = (machine) => machine.data(site.job.server.dataDirectory);
+      const machines = [...site.machines.values()];
+      const copies = machines.map(dataOf);
+      expect(advance(site, run, site.work.undo, 0), title).toBeNull();
+      if (site.isHandedOver) {
+        expect(machines.map(dataOf), title).toEqual(copies);
+        continue;
+      }
+      expect(configOf(site.source), title).toEqual(configOf(before));
+      expect([...site.source.running], title).toEqual([DEFAULT_SERVER.dataDirectory]);
+      expect(site.source.data(DEFAULT_SERVER.dataDirectory).hasReplicationRole, title).toBe(false);
+      expect(site.shared.size, title).toBe(0);
+      const paths = machines.flatMap(({ entries }) => [...entries.keys()]);
+      expect(
+        paths.filter((path) => path.includes(".new")),
+        title,
+      ).toEqual([]);
+    }
+  });
+});
+
+test("a copy that needs WAL which the source has dropped is made again, and kept", () => {
+  const site = new ModelSite(NODES, "adopted");
+  const run = { facts: {} };
+  const { steps } = site.work;
+  advance(site, run, steps, 0, ({ action }) => action === "ready");
+  site.machines.get("n2").reboot();
+  site.commit(10_000);
+  site.machines.get("n3").setData(DEFAULT_SERVER.dataDirectory, { position: 10_000 });
+  expect(advance(site, run, steps, 0)).toBeNull();
+  expect(site.machines.get("n2").systems.toSorted()).toEqual(["1", "1", "2"]);
+  expect(site.machines.get("n3").systems.toSorted()).toEqual(["1", "3"]);
+});
+
+test.each(["", ".new"])(
+  "a directory DATA%s that appears after the plan is left alone",
+  (suffix) => {
+    const site = new ModelSite(NODES, "new");
+    const { files } = site.machines.get("n2");
+    const path = `${site.job.server.dataDirectory}${suffix}`;
+    files.makeDirectory(path);
+    files.write(`${path}/precious`, "rows");
+    const run = { facts: {} };
+    expect(advance(site, run, site.work.steps, 0).text).toContain("this run has not made it");
+    expect(advance(site, run, site.work.undo, 0)).toBeNull();
+    expect(files.read(`${path}/precious`)).toBe("rows");
+  },
+);
+
+test("a default server that has got data since the plan keeps running", () => {
+  const site = new ModelSite(NODES, "adopted");
+  const machine = site.machines.get("n3");
+  machine.setData(DEFAULT_SERVER.dataDirectory, { position: 1 });
+  expect(advance(site, { facts: {} }, site.work.steps, 0).text).toContain("no longer empty");
+  expect([...machine.running]).toEqual([DEFAULT_SERVER.dataDirectory]);
+});
