@@ -26,6 +26,8 @@ test.each([
 ])("the wait %s is critical while there is no primary", (wait, text) => {
   const { site, texts } = database("quorate", "postgresql");
   site.attribute("n2", "db-promotion-wait", wait);
+  for (const [node, position] of Object.entries({ n1: 100, n2: 200, n3: 100 }))
+    site.attribute(node, "db-progress", `0 3 2 ${position}`);
   expect(texts("promotion-unproven")).toEqual([]);
   site.meta("db", { "target-role": "Unpromoted" });
   expect(texts("promotion-unproven")).toEqual(site.nodes.map(() => expect.stringMatching(text)));

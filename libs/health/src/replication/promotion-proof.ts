@@ -7,9 +7,10 @@ import type { NodeName, ResourceId } from "@quorate/core";
 import { isActiveOn, isPromotedOn, transientAttribute } from "@quorate/replica";
 import type { Finding } from "../condition.ts";
 import { finding } from "../finding.ts";
+import { type Comparison, compareProgress } from "./copy-progress.ts";
 import { type ReplicatedPrimitive, replicatedPrimitives } from "./running-copies.ts";
 
-export interface PromotionState extends ReplicatedPrimitive {
+export interface PromotionState extends ReplicatedPrimitive, Comparison {
   readonly primitive: ResourceId;
   /** That of the record, or "0" if there is none. */
   readonly generation: string;
@@ -37,10 +38,15 @@ export function promotionStates(cib: Cib): readonly PromotionState[] {
     const running = online.filter((node) => isActiveOn(cib, primitive, node));
     const waitOn = (node: NodeName): string | null =>
       transientAttribute(cib, node, `${primitive}-promotion-wait`) || null;
+    const generation = fieldOf(record, "generation") ?? "0";
+    const progress = running.map(
+      (node) => [node, transientAttribute(cib, node, `${primitive}-progress`)] as const,
+    );
     return {
       ...definition,
+      ...compareProgress(new Map(progress), generation),
       primitive,
-      generation: fieldOf(record, "generation") ?? "0",
+      generation,
       isAsynchronous: fieldOf(record, "mode") === "async",
       standbys: fieldOf(record, "standbys")?.match(/[^,]+/g) ?? [],
       acks: Number(fieldOf(record, "acks")) || 0,
@@ -100,14 +106,15 @@ function fieldOf(text: string | null, key: string): string | undefined {
 }
 
 /** Returns at most one finding: that of the reason which is least likely to end by itself. */
-function waitFindings({ resource, primitive: id, waits }: PromotionState): readonly Finding[] {
+function waitFindings(state: PromotionState): readonly Finding[] {
+  const { resource, primitive: id, waits, mostAdvanced } = state;
   const waiting = [...waits].flatMap(([node, text]) => {
     if (text === null) return [];
     const [reason, ...rest] = text.slice(0, CAUSE_LENGTH_MAX).split(":");
     return { node, reason, detail: rest.join(":") };
   });
   if (waiting.length === 0) return [];
-  const about = { resource, id, peer: waiting.length === 1 ? waiting[0]!.node : "NODE" };
+  const about = { resource, id, peer: mostAdvanced ?? "NODE" };
   const missing = waiting.flatMap((one) => (one.reason === "missing" ? one.detail.split(",") : []));
   if (missing.length > 0) {
     const nodes = [...new Set(missing)].sort().join(", ");

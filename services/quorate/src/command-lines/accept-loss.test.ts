@@ -1,5 +1,5 @@
 import { NODES, startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
-import { asynchronousWarnings } from "@quorate/health";
+import { asynchronousWarnings, promotionFindings } from "@quorate/health";
 import { transientAttribute } from "@quorate/replica";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 
@@ -24,6 +24,29 @@ test("the loss is accepted for one copy and the current generation", async () =>
   expect((await cluster.run("resource accept-loss dbs --node oak")).code).toBe(0);
   expect((await cluster.run("resource accept-loss db --node elm")).code).toBe(0);
   expect(accepted()).toEqual([null, "7", null]);
+});
+
+test.each([
+  ["7 3 2 900", "7 3 2 1000", "oak"],
+  ["7 3 3 900", "7 2 2 1000", "elm"],
+  ["7 3 2 900", "7 3 2 900", "elm"],
+  ["7 3 2 900", null, "NODE"],
+  ["7 3 2 900", "6 3 2 100", "NODE"],
+  ["7 1 2 900", "7 1 2 100", "NODE"],
+])("with the progress %s on elm and %s on oak, the advice names %s", async (elm, oak, node) => {
+  await set("elm", "db-progress", elm);
+  await set("oak", "db-progress", oak);
+  expect(promotionFindings(cluster.cib()).map(({ command }) => command)).toEqual([
+    `quorate resource accept-loss db --node ${node}`,
+  ]);
+});
+
+test("a copy that is behind another is refused", async () => {
+  await set("elm", "db-progress", "7 3 2 900");
+  await set("oak", "db-progress", "7 3 2 1000");
+  const { code, text } = await cluster.run("resource accept-loss db --node elm");
+  expect(text).toMatch(/Use\s+--node\s+oak/);
+  expect([code === 0, accepted()]).toEqual([false, [null, null, null]]);
 });
 
 test.each([

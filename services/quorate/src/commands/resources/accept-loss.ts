@@ -28,7 +28,7 @@ async function acceptLoss(
       EXIT.notFound,
       `there is no replicated database ${id}; see \`quorate resource list\``,
     );
-  const { primitive, generation, primary, waits } = state;
+  const { primitive, generation, primary, waits, behind } = state;
   // An acceptance that was given in advance would waive the proof of the next failover
   if (primary !== null) refuse(`${primitive} has a primary on ${primary}`);
   if (!waits.has(node))
@@ -37,6 +37,12 @@ async function acceptLoss(
     );
   if ([...waits.values()].every((wait) => wait === null || wait === "applying"))
     refuse(`no copy of ${primitive} waits for a proof; see \`quorate health\``);
+  const better = behind.get(node);
+  if (better !== undefined)
+    refuse(
+      `the copy on ${better} has more commits than that on ${node}. Use --node ${better}, or ` +
+        `first stop that copy: quorate resource ban ${state.resource} ${better}`,
+    );
   const name = `${primitive}-accept-loss`;
   for (const other of state.acceptedOn)
     if (other !== node) await client.setAttribute({ node: other, name, value: null });
