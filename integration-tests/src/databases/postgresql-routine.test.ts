@@ -89,7 +89,12 @@ describe.runIf(HAS_MACHINES)("the PostgreSQL agent", { timeout: 300_000 }, () =>
     await prepare();
     await must("replicate; sql 7001 'create role shop'");
     expect(await must(set("off"))).toBe("mode=async");
+    const floor = async (): Promise<number> =>
+      Number(await must("grep -o 'floor=[0-9]*' $cib/*_STATE | cut -d = -f 2"));
+    const before = await floor();
     expect(await must(set("remote_apply"))).toBe("mode=sync");
+    // The new mode says nothing about the commits that did not wait
+    expect(await floor()).toBeGreaterThan(before);
   });
 
   test("does not wait for an archive that hangs, and loses no commit", async () => {

@@ -127,13 +127,12 @@ find_shared_wal() {
   done
 }
 
-# unshare_wal SECONDS replaces the links in `shared` with copies.
+# unshare_wal SECONDS gives pg_wal copies of the `shared` files. An archive command may be reading
+# the originals.
 unshare_wal() {
-  limit_s=$1 as_owner sh -ec 'cd "$0"; trap "rm -f new" EXIT
-    for name; do
-      cp "$name" new || [ ! -e "$name" ]
-      [ ! -e "$name" ] || { sync new; mv new "$name"; }
-    done; sync .' "$unarchived" "${shared[@]}"
+  limit_s=$1 as_owner sh -ec 'cd "$0"; trap "rm -f quorate.new" EXIT
+    for name; do cp -p "$name" quorate.new; sync quorate.new; mv quorate.new "$name"; done
+    sync .' "$data/pg_wal" "${shared[@]}"
 }
 
 # note_gap NAME REASON. The first gap stays, until the administrator removes the file. It is a
@@ -144,7 +143,7 @@ note_gap() {
     create_unarchived
     limit_s=$READ_S as_owner sh -ec 'ln -s "$1" "$0/gap"; sync "$0"' "$unarchived" "$1"
   }
-  publish_archive
+  [[ -z $sync_id ]] || publish_archive
 }
 
 publish_archive() {

@@ -14,15 +14,33 @@ resume_replay() {
   [[ ${replay_wait:-} != RecoveryPause ]] || ask_local -c "select pg_wal_replay_resume()" >/dev/null
 }
 
-# Sets `position`, `rank` and `own_report`, and publishes them.
+# Sets `position`, `rank` and `own_report`, and publishes them. See room.sh for `successors`.
 report() {
+  local is_withheld=false
+  successors=''
   if ! await 1 has_position; then
     position=
     private_attribute "$REPORT" --update "${record[generation]}"
     return
   fi
   describe_copy "$(data_condition)"
-  private_attribute "$REPORT" --update "${record[generation]} $own_report"
+  [[ -n ${is_disk_full:-} ]] || make_room
+  if $is_disk_full; then find_successors; fi
+  if $is_withheld; then
+    private_attribute "$REPORT" --update "${record[generation]}"
+  else
+    private_attribute "$REPORT" --update "${record[generation]} $own_report"
+  fi
+}
+
+# Lets health name the most advanced copy: "GENERATION RANK TIMELINE POSITION". A promotion that is
+# not recorded cannot be compared.
+publish_progress() {
+  if [[ -n $position ]] && ((rank != UNTRACKED)); then
+    sync_attribute progress --update "${record[generation]} $rank ${branch%%@*} $position"
+  else
+    sync_attribute progress --delete
+  fi
 }
 
 withdraw() {
@@ -30,16 +48,18 @@ withdraw() {
   private_attribute "lsn_location-$sync_id" --delete
   private_attribute "$REPORT" --delete
   sync_end_wait
+  [[ $action == notify ]] || sync_attribute progress --delete # the address waits for a notification
 }
 
-# Fills `reports` for this generation. True if every running server has reported.
+# read_reports [NODE] fills `reports` for this generation. True if every running server, except
+# NODE, has reported.
 read_reports() {
   local name generation value
   reports=()
   while read -r name generation value; do
     if [[ $generation == "${record[generation]}" ]]; then reports[$name]=$value; fi
   done < <(values_of "$REPORT")
-  [[ -z $(without "$running" "${!reports[*]}") ]]
+  [[ -z $(without "$running" "${!reports[*]} ${1:-}") ]]
 }
 
 is_overridden() {
@@ -83,6 +103,9 @@ stand() {
     obstacle=applying
   elif is_overridden; then
     is_forced=true
+  elif [[ -n $successors && $score != "$SCORE_LAST" ]]; then
+    give_way
+    return 1
   else
     if [[ $action == notify ]]; then await 3 read_reports; else read_reports; fi
     judge_reports
@@ -93,6 +116,7 @@ stand() {
     sync_wait "$obstacle"
     [[ $action == elect ]] || hand_over
     [[ $score == "$SCORE_WAITING" ]] || set_score "$node" $SCORE_WAITING
+    publish_progress
     return 1
   fi
   sync_end_wait

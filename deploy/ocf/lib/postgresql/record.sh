@@ -4,6 +4,7 @@ declare -A record
 SCORE_PRIMARY=1001
 SCORE_BEST=1000
 SCORE_ACCEPTED=2000
+SCORE_LAST=3 # its disk is full, but the cluster has promoted no other copy
 SCORE_NOMINEE=2
 SCORE_MANUAL=1
 SCORE_DISCONNECTED=-1000
@@ -13,9 +14,9 @@ private_attribute() {
   "$sync_tools/attrd_updater" --private --name "$@"
 }
 
-# Prints "NODE VALUE" for every node that has the attribute.
+# values_of NAME [FLAG] prints "NODE VALUE" for every node that has the attribute.
 values_of() {
-  private_attribute "$1" --query --all 2>/dev/null |
+  "$sync_tools/attrd_updater" "${2:---private}" --name "$1" --query --all 2>/dev/null |
     sed -n 's/.* host="\(.*\)" value="\(.*\)"$/\1 \2/p'
 }
 
@@ -135,11 +136,20 @@ next_generation() {
   record[generation]=$(((tag > record[generation] ? tag : record[generation]) + 1))
 }
 
+# The caller waits for the job that this begins.
 record_promotion() {
+  local previous=${record[primary]}
   take_rule "${record[standbys]//,/ }" || return
   next_generation
   record[base]=$branch record[floor]=$position record[branch]='' record[unproven]=''
-  write_record
+  write_record || return
+  [[ -z $previous || $previous == "$node" ]] || outrank "$previous" &
+}
+
+# A score outlasts a reboot. If the previous primary kept its own until this server's first monitor,
+# its return would make the cluster demote this server.
+outrank() {
+  [[ $(score_of "$1") != "$SCORE_PRIMARY" ]] || set_score "$1" $SCORE_NOMINEE
 }
 
 # Only a promotion, or adopt_primary, gives the record another primary.
@@ -158,7 +168,7 @@ record_primary() {
 }
 
 describe_primary() {
-  local before="${record[generation]} ${record[acks]} ${record[standbys]}"
+  local before="${record[generation]} ${record[acks]} ${record[standbys]}" mode=${record[mode]}
   is_number "$position" || return
   if [[ ${record[primary]} != "$node" || ${record[system]} != "$system" ||
     ${record[branch]:-$branch} != "$branch" ]]; then
@@ -168,7 +178,8 @@ describe_primary() {
   take_rule "${OCF_RESKEY_CRM_meta_notify_start_uname:-}" || return
   record[branch]=$branch
   # The new rule says nothing about earlier commits
-  if [[ "${record[generation]} ${record[acks]} ${record[standbys]}" != "$before" ]]; then
+  if [[ "${record[generation]} ${record[acks]} ${record[standbys]}" != "$before" ||
+    "$mode ${record[mode]}" == "async sync" ]]; then
     record[base]=$branch record[floor]=$position
   elif [[ $branch != "${record[base]}" && $branch =~ @(.*)@ ]]; then
     # The WAL may have ended in a part of a record, which the promotion has dropped
@@ -190,6 +201,15 @@ score_standbys() {
     if [[ $lag == t ]]; then scores[$name]=-$next; fi
     next=$((next - 10))
   done <<<"$rows"
+  # Not even a constraint should move the role to a full disk. A failover nominates such a standby,
+  # which is safe only with a proof.
+  for name in $(without "$(full_nodes)" "$node"); do
+    if ((record[acks] > 0)); then
+      scores[$name]=$SCORE_WAITING
+    elif [[ ${scores[$name]:-} == [0-9]* ]]; then
+      scores[$name]=$SCORE_NOMINEE
+    fi
+  done
   for name in $members; do
     # A standby that has lost an election stays out until it connects, even if a move names it
     [[ -n ${scores[$name]:-} || $(score_of "$name") != "$SCORE_WAITING" ]] || continue

@@ -13,6 +13,14 @@ timeout_s=$((${OCF_RESKEY_CRM_meta_timeout:-60000} / 1000))
 # Held on descriptor 9 during a start and during a copy, so that they exclude each other
 lock=/run/postgresql-rejoin${data//\//-}.lock
 LAUNCH_S=3
+# A restore leaves its recovery target in the settings, and every base backup inherits it. The
+# command line outranks all files. PostgreSQL accepts no target, not even an empty one, while
+# another is set, so one in start_opts is emptied first.
+printf -v no_target ' -c recovery_target%s=' '' _lsn _name _time _xid
+if [[ $start_opts =~ .*(recovery[_-]target[_-](lsn|name|time|xid)=) ]]; then
+  no_target=" -c ${BASH_REMATCH[1]}$no_target"
+fi
+no_target+=" -c recovery_target_timeline=latest"
 ARCHIVE_S=${OCF_RESKEY_archive_wait:-10}
 is_number "$ARCHIVE_S" || ARCHIVE_S=10 # a stop must work with any parameters
 cd /
@@ -30,7 +38,8 @@ ask_local() {
 
 # configured NAME prints a setting from the files, whether or not the server runs
 configured() {
-  as_owner sh -c "exec \"\$0\" -C $1 -D \"\$1\" $start_opts" "$bindir/postgres" "$pgdata"
+  as_owner sh -c "exec \"\$0\" -C $1 -D \"\$1\" $start_opts$no_target" \
+    "$bindir/postgres" "$pgdata"
 }
 
 # Prints the ids of the server's processes. A backend can outlive its postmaster.
@@ -104,7 +113,7 @@ start_standby() {
 
 # launch [OPTIONS]
 launch() {
-  local options=$start_opts${1:-} shared
+  local options=$start_opts$no_target${1:-} shared
   find_shared_wal
   ((${#shared[@]} == 0)) || options+=" -c wal_recycle=off"
   has_processes || as_owner rm -f "$data/postmaster.pid"
