@@ -3,6 +3,8 @@
 # The directory has the layout of pg_wal, which asynchronous archivers expect. Each status file
 # says where its WAL is from: "SYSTEM SEGMENT_BYTES BRANCH".
 unarchived=$data.unarchived
+# Archive commands expect a path inside the data directory. Backups and pg_rewind skip pg_stat_tmp.
+UNARCHIVED_LINK=pg_stat_tmp/quorate.unarchived
 WAL_FILE='^[0-9A-F]{8}(\.history|[0-9A-F]{16}(\.partial|\.[0-9A-F]{8}\.backup)?)$'
 ARCHIVE_COMMAND_S=600
 ARCHIVE_TRIES=60
@@ -238,14 +240,15 @@ run_archive_command() {
   while [[ $rest =~ ^([^%]*)%(.?)(.*)$ ]]; do
     line+=${BASH_REMATCH[1]} rest=${BASH_REMATCH[3]}
     case ${BASH_REMATCH[2]} in
-    p) line+=$unarchived/$1 ;;
+    p) line+=$UNARCHIVED_LINK/$1 ;;
     f) line+=$1 ;;
     %) line+=% ;;
     *) line+=%${BASH_REMATCH[2]} ;;
     esac
   done
-  limit_s=$ARCHIVE_COMMAND_S as_owner sh -ec 'cd "$0"; exec sh -c "$2" >"$1/log" 2>&1' \
-    "$data" "$unarchived" "$line$rest"
+  limit_s=$ARCHIVE_COMMAND_S as_owner sh -ec 'exec >"$1/log" 2>&1; cd "$0"
+    [ "$2" -ef "$1" ] || ln -sfT "$1" "$2"
+    exec sh -c "$3"' "$data" "$unarchived" "$UNARCHIVED_LINK" "$line$rest"
 }
 
 # Only a server can use an archive_library, so the files wait until this one is the primary again.
