@@ -42,8 +42,16 @@ describe.runIf(HAS_MACHINES)("readable_attribute", { timeout: 300_000 }, () => {
     expect(await must(`start 2; ${wait}; values`)).toBe("1 2 2");
   });
 
-  test("ends when the standby is cut off, or the primary is demoted", async () => {
-    expect(await must("cut_off 3; monitor 3; values")).toBe("1 2 -");
-    expect(await must("agent 1 demote; values")).toBe("- 2 -");
+  test("ends when the standby stays cut off from the primary", async () => {
+    expect(await must("cut_off 3; monitor 3; values")).toBe("1 2 2");
+    expect(await must("age 3; monitor 3; values; connect 1 3; monitor 3")).toMatch(/^1 2 -/);
+  });
+
+  test("stays on the standbys through an election, and is 1 after the promotion", async () => {
+    await must("agent 1 demote; echo >$cib/n1.role");
+    expect(await must("notify pre 2; age 3; monitor 3; values")).toBe("- 2 2");
+    await must("agent 2 promote; echo Promoted >$cib/n2.role; notify post 2; monitor 3");
+    const wait = "for try in $(seq 100); do grep -q 1 $cib/n2.db-readable || sleep 0.1; done";
+    expect(await must(`${wait}; values`)).toBe("- 1 2");
   });
 });
