@@ -53,6 +53,12 @@ export function standbyNames(nodes: readonly NodeName[]): string {
   return `ANY ${acksFor(nodes)} (${nodes.map((node) => `"${node}"`).join(", ")})`;
 }
 
+/** True if a value of `listen_addresses` covers all addresses of this one's family. */
+export function listensEverywhere(value: string, address: string): boolean {
+  const all = ["*", address.includes(":") ? "::" : "0.0.0.0"];
+  return value.split(",").some((one) => all.includes(one.trim()));
+}
+
 /** Returns the connection string with which a node replicates from `host`. */
 export function replicationLogin(server: DebianServer, host: string, node: NodeName): string {
   const passwordFile = configFile(server, LOCAL.password);

@@ -10,6 +10,7 @@ import {
   effectiveMeta,
   findById,
   findResource,
+  isTrue,
   rankedSets,
   readNvpairs,
   templateOf,
@@ -32,6 +33,7 @@ export interface Database {
   readonly clone: ResourceId;
   readonly server: Server;
   readonly isDisabled: boolean;
+  readonly isInMaintenance: boolean;
   /** True if rules give the nodes different parameters, so that `server` may be wrong. */
   readonly hasRules: boolean;
   readonly record: SyncRecord;
@@ -55,6 +57,7 @@ export function findDatabases(cib: Cib): readonly Database[] {
         clone,
         server,
         isDisabled: effectiveMeta(cib, name, "target-role")?.toLowerCase() === "stopped",
+        isInMaintenance: isTrue(effectiveMeta(cib, name, "maintenance")),
         hasRules: sets.some((set) => children(set, "rule").length > 0),
         record: readRecord(cib, name),
         managed: managedPart(cib, name, server),

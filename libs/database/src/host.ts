@@ -99,8 +99,8 @@ export interface Cluster {
   change(changes: readonly Change[], mode: "check" | "store"): void;
   cleanUp(node: NodeName): void;
   readShared(path: string): string;
-  /** Returns when each of the job's running nodes has the files, whatever it had before. */
-  share(files: readonly SharedText[]): void;
+  /** Returns when each of these nodes that runs has the files, whatever it had before. */
+  share(files: readonly SharedText[], nodes: readonly NodeName[]): void;
   /** Has this node write the shared files of a directory. */
   fetchShared(directory: string): void;
   forgetShared(directory: string): void;

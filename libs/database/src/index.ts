@@ -37,7 +37,7 @@ export type { Control, Copy, RejoinPorts, Relation, Route, SourceState } from ".
 export { parseControl, parsePercent, parseRewind } from "./rejoin/program-output.ts";
 export { rejoin } from "./rejoin/rejoin.ts";
 export type { RejoinJob, RejoinOutcome } from "./rejoin/rejoin.ts";
-export { parseRecord } from "./record.ts";
+export { parseRecord, recordedNodes } from "./record.ts";
 export { RECOVERY_TARGETS } from "./steps/first-copy.ts";
 export { isInterruptible, runStep } from "./steps/run-step.ts";
 export { SURVEYED_SETTINGS } from "./survey.ts";

@@ -80,6 +80,10 @@ export interface RestoreJob extends Common {
   readonly verb: "restore";
   readonly server: Server;
   readonly source: NodeName;
+  /** That of the record before the run. */
+  readonly generation: number;
+  /** The nodes that get a copy of the restored data in this run. */
+  readonly replaced: readonly NodeName[];
   /** True if the database replicates as `quorate database create` has set it up. */
   readonly isManaged: boolean;
 }

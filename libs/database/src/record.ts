@@ -20,6 +20,11 @@ export function parseRecord(text: string): SyncRecord {
   return Object.fromEntries(pairs.map((pair) => pair.split("=", 2) as [string, string]));
 }
 
+/** Returns the recorded primary and its standbys. */
+export function recordedNodes({ primary = "", standbys = "" }: SyncRecord): readonly NodeName[] {
+  return `${primary},${standbys}`.match(/[^,]+/g) ?? [];
+}
+
 /** SQL, and so the record, shows a system identifier with a sign. */
 export function recordedSystem(system: string): string {
   return String(BigInt.asIntN(64, BigInt(system)));

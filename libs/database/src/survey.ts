@@ -39,6 +39,8 @@ export interface SourceSurvey {
   readonly system: string;
   readonly isInRecovery: boolean;
   readonly bytes: number;
+  /** The agent starts every server as a standby, which empties these tables. */
+  readonly hasUnloggedRows: boolean;
   /** Those of `SURVEYED_SETTINGS`. The value of a setting that may hold a password is empty. */
   readonly settings: Readonly<Partial<Record<string, Setting>>>;
   readonly locales: readonly string[];

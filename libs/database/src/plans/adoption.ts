@@ -1,5 +1,7 @@
 /** Decides whether a running server can be adopted, and which settings it needs for that. */
 import { isSameAddress } from "@quorate/health";
+import { listensEverywhere } from "../config-text.ts";
+import type { DebianCluster } from "../job.ts";
 import {
   type DebianServer,
   SHARED,
@@ -11,6 +13,13 @@ import {
 } from "../layout.ts";
 import type { SourceSurvey } from "../survey.ts";
 import { type SurveyedNode, listed } from "./node-refusals.ts";
+
+export interface Adopted {
+  readonly cluster: DebianCluster;
+  readonly survey: SourceSurvey;
+  /** Why PostgreSQL would not start with the present files, if that is known. */
+  readonly complaint: string | null;
+}
 
 /** Keeps the WAL for a standby that was away. */
 const WAL_KEEP_MB = 1_024;
@@ -47,10 +56,9 @@ export function replicationSettings(
 }
 
 export function listensOn({ settings }: SourceSurvey, address: string): boolean {
-  const all = ["*", address.includes(":") ? "::" : "0.0.0.0"];
-  return (settings["listen_addresses"]?.value.split(",") ?? [])
-    .map((one) => one.trim())
-    .some((one) => all.includes(one) || isSameAddress(one, address));
+  const value = settings["listen_addresses"]?.value ?? "";
+  const isListed = value.split(",").some((one) => isSameAddress(one.trim(), address));
+  return isListed || listensEverywhere(value, address);
 }
 
 /** Returns the files of the settings that the run does not share. */
@@ -66,13 +74,23 @@ export function filesToProvide(server: DebianServer, { namedFiles }: SourceSurve
 export function adoptionRefusals(
   { node, place }: SurveyedNode,
   server: DebianServer,
-  { source, nodeCount }: { readonly source: SourceSurvey; readonly nodeCount: number },
+  { cluster, survey: source, complaint, nodeCount }: Adopted & { readonly nodeCount: number },
 ): string[] {
   const subject = `${clusterOf(server)} on ${node}`;
   const valueOf = (name: string): string => source.settings[name]?.value ?? "";
   if (source.isInRecovery) return [`${subject} is a standby. Name its primary with --from`];
   const reasons: string[] = [];
   const need = (isMet: boolean, text: string): void => void (isMet || reasons.push(text));
+  need(complaint === null, `${subject} would not restart with its present files: ${complaint}`);
+  need(
+    cluster.startMode !== "disabled",
+    `${subject} could not be restarted. Change "disabled" to "manual" in its start.conf`,
+  );
+  need(
+    !source.hasUnloggedRows,
+    `${subject} has rows in unlogged tables, which every start in the cluster deletes. ` +
+      "Run ALTER TABLE ... SET LOGGED, or empty them",
+  );
   need(place.layoutFault === null, `on ${node}, ${place.layoutFault}`);
   need(
     place.includesConfD,

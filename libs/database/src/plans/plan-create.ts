@@ -3,8 +3,7 @@ import type { NodeName, ResourceId } from "@quorate/core";
 import { isInNetwork, isSameAddress } from "@quorate/health";
 import type { CreateJob, DebianCluster } from "../job.ts";
 import { type DebianServer, clusterOf, namesOf } from "../layout.ts";
-import type { SourceSurvey } from "../survey.ts";
-import { adoptionRefusals, listensOn, replicationSettings } from "./adoption.ts";
+import { type Adopted, adoptionRefusals, listensOn, replicationSettings } from "./adoption.ts";
 import {
   type SurveyedNode,
   differences,
@@ -27,7 +26,7 @@ export interface CreateRequest {
   readonly rewinds: boolean;
   readonly source: NodeName;
   readonly origin:
-    | { readonly kind: "adopted"; readonly cluster: DebianCluster; readonly survey: SourceSurvey }
+    | ({ readonly kind: "adopted" } & Adopted)
     | { readonly kind: "new"; readonly locale: string; readonly verifier: string };
   readonly nodes: readonly SurveyedNode[];
 }
@@ -81,9 +80,9 @@ function nodeRefusals(request: CreateRequest, one: SurveyedNode, source: Surveye
     ...(isReachable ? [] : [`${one.node} has no address in the network of ${address}/${prefix}`]),
     ...differences(one, source, server),
     ...missingLocales(one, locales),
-    ...(survey !== null && one === source
+    ...(origin.kind === "adopted" && one === source
       ? [
-          ...adoptionRefusals(one, server, { source: survey, nodeCount: nodes.length }),
+          ...adoptionRefusals(one, server, { ...origin, nodeCount: nodes.length }),
           ...portRefusals(one, server),
         ]
       : placeRefusals(one, server, (survey?.bytes ?? 0) + SPARE_BYTES)),

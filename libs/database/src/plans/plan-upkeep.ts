@@ -1,9 +1,10 @@
 /** Plans the runs on a database that exists: restart, recopy, restore, add-node and remove-node. */
 import type { NodeName } from "@quorate/core";
+import { acksFor } from "../config-text.ts";
 import type { Database } from "../find-database.ts";
 import type { CopyStatus } from "../host.ts";
 import type { AddNodeJob } from "../job.ts";
-import { recordedSystem } from "../record.ts";
+import { recordedNodes, recordedSystem } from "../record.ts";
 import type { PlaceSurvey } from "../survey.ts";
 import {
   type SurveyedNode,
@@ -53,26 +54,26 @@ export interface RecopyRequest {
 
 export function planRecopy(situation: Situation, request: RecopyRequest): Plan {
   const { node, place, current, isNewDisk } = request;
-  const { name, server, record, managed } = situation.database;
+  const { record } = situation.database;
   const primary = primaryOf(situation);
   const reasons = [...requirePrimary(situation), ...requireCopy(situation, node)];
   if (node === primary) reasons.push(`${node} has the primary. Move that role first`);
-  if (current.includes(node) && current.length <= Number(record["acks"] ?? 0))
-    reasons.push(`commits need the standby on ${node}, which is current. Repair the others first`);
+  reasons.push(...requireSpare(node, current, Number(record["acks"] ?? 0)));
   if (!isNewDisk) reasons.push(...diskRefusals(node, place));
-  if ((place.data?.length ?? 0) === 0) {
-    const remedy =
-      managed === null ? "copy it by hand" : `use \`quorate database add-node ${name} ${node}\``;
-    reasons.push(`${node} has no data in ${server.dataDirectory}. Mount its disk, or ${remedy}`);
-  }
+  reasons.push(...dataRefusals(situation.database, node, place));
   if (reasons.length > 0 || primary === undefined) return refused(reasons);
   const steps = [recopyStep(node, primary), awaitCurrent(node)];
   return workOf({ ...commonOf(situation), verb: "recopy" }, { needs: [node, primary], steps });
 }
 
-export function planRestore(situation: Situation, request: Omit<RecopyRequest, "current">): Plan {
-  const { node: source, place, isNewDisk } = request;
-  const { database, nodes, copies } = situation;
+export interface RestoreRequest extends Omit<RecopyRequest, "current"> {
+  /** The cluster's other nodes with a copy. One that is not in service has no place. */
+  readonly others: readonly { readonly node: NodeName; readonly place: PlaceSurvey | null }[];
+}
+
+export function planRestore(situation: Situation, request: RestoreRequest): Plan {
+  const { node: source, place, isNewDisk, others } = request;
+  const { database, copies } = situation;
   const { server, record, managed, clone } = database;
   const reasons = requireCopy(situation, source);
   if (place.data?.includes("recovery.signal") !== true) {
@@ -88,23 +89,44 @@ export function planRestore(situation: Situation, request: Omit<RecopyRequest, "
     reasons.push(`the backup on ${source} is of another database. Use \`create --adopt\` for it`);
   if (!isNewDisk) reasons.push(...diskRefusals(source, place));
   if (reasons.length > 0) return refused(reasons);
-  const online = copies.map(({ node }) => node);
+  const replaced = others
+    .filter((one) => whyLeftOut(database, one) === null)
+    .map((one) => one.node);
   const own = (action: string, text: string): StepDraft => ({ node: source, action, text });
   const steps = [
     own("stop-all", "stopping all copies"),
     { ...own("recover", "recovering the backup"), timeoutMs: COPY_MS },
     { ...own("record", "recording it as the database"), isResumePoint: true },
     { ...own("start", "starting it as the primary"), isResumePoint: true },
-    ...online
-      .filter((node) => node !== source)
-      .flatMap((node) => [recopyStep(node, source), awaitCurrent(node)]),
+    ...replaced.flatMap((node) => [recopyStep(node, source), awaitCurrent(node)]),
   ];
-  const job = { ...commonOf(situation), nodes: online, source, isManaged: managed !== null };
-  const notes = nodes
-    .filter((node) => !online.includes(node))
-    .map((node) => `${node} is offline. Its copy is replaced when it returns, and kept.`);
+  // The score of a former primary that is offline would keep the restored one from its promotion
+  const nodes = [source, ...others.map(({ node }) => node)];
+  const generation = Number(record["generation"] ?? 0);
+  const job = {
+    ...commonOf(situation),
+    nodes,
+    source,
+    replaced,
+    generation,
+    isManaged: managed !== null,
+  };
+  const notes = others.flatMap((one) => whyLeftOut(database, one) ?? []);
+  if (replaced.length < Number(record["acks"] ?? 0))
+    notes.push("Commits wait until enough standbys run.");
   const undo = [own("undo", "stopping the recovery")];
-  return workOf({ ...job, verb: "restore" }, { needs: online, steps, undo, notes });
+  return workOf({ ...job, verb: "restore" }, { needs: [source, ...replaced], steps, undo, notes });
+}
+
+/** A restore does not wait for a node that it cannot copy to. */
+function whyLeftOut(
+  database: Database,
+  { node, place }: RestoreRequest["others"][number],
+): string | null {
+  if (place === null)
+    return `${node} is not in service. Its copy is replaced when it returns, and kept.`;
+  const [reason] = [...diskRefusals(node, place), ...dataRefusals(database, node, place)];
+  return reason === undefined ? null : `Left for afterwards: ${reason}.`;
 }
 
 export interface AddNodeRequest {
@@ -136,7 +158,8 @@ export function planAddNode(situation: Situation, managed: Managed, request: Add
     ...(isNewDisk ? [] : diskRefusals(node, place)),
   ];
   if (reasons.length > 0) return refused(reasons);
-  const displaced = isOwn ? undefined : displacedOn(machine, server);
+  const found = displacedOn(machine, server);
+  const displaced = isOwn && found?.dataDirectory === server.dataDirectory ? undefined : found;
   const job: AddNodeJob = {
     ...commonOf(situation),
     verb: "add-node",
@@ -163,20 +186,51 @@ export function planAddNode(situation: Situation, managed: Managed, request: Add
   return workOf(job, { needs: [node, ...reloads.map((one) => one.node)], steps, undo });
 }
 
-export function planRemoveNode(situation: Situation, managed: Managed, node: NodeName): Plan {
+/** Without a primary, the record would go on naming the node, and wait for its data. */
+export function planRemoveNode(
+  situation: Situation,
+  managed: Managed,
+  { node, current }: Pick<RecopyRequest, "node" | "current">,
+): Plan {
+  const { record } = situation.database;
+  const isSynchronous = record["acks"] !== "0";
   const nodes = managed.nodes.filter((one) => one !== node);
   const reloads = reloadSteps(situation, node);
-  const reasons = requireCopy(situation, node);
+  const reasons = [
+    ...requirePrimary(situation),
+    // An abort with --force can leave only the name of a node
+    ...(recordedNodes(record).includes(node) ? [] : requireCopy(situation, node)),
+    ...requireSpare(node, current, isSynchronous ? acksFor(nodes) : 0),
+  ];
   if (node === primaryOf(situation)) reasons.push(`${node} has the primary. Move that role first`);
   if (nodes.length < 2) reasons.push("the database needs at least two nodes");
-  if (reloads.length === 0) reasons.push("no other node of the database is online");
   if (reasons.length > 0) return refused(reasons);
   const job = { ...commonOf(situation), server: managed.server, nodes, node };
-  const steps = [excludeStep(reloads[0]!.node, node), ...reloads];
-  const isFragile = nodes.length === 2 && situation.database.record["acks"] !== "0";
+  const exclude = excludeStep(reloads[0]!.node, node);
+  const recording = { node: exclude.node, action: "await-record", text: "recording the standbys" };
+  const steps = [exclude, ...reloads, recording];
+  const undo = [{ ...exclude, action: "undo", text: "checking the standbys' names" }, ...reloads];
+  const isFragile = nodes.length === 2 && isSynchronous;
   const notes = isFragile ? ["With two nodes, commits stop while either is down."] : [];
   const needs = reloads.map((one) => one.node);
-  return workOf({ ...job, verb: "remove-node" }, { needs, steps, notes });
+  return workOf({ ...job, verb: "remove-node" }, { needs, steps, undo, notes });
+}
+
+function requireSpare(node: NodeName, current: readonly NodeName[], acks: number): string[] {
+  return current.includes(node) && current.length <= acks
+    ? [`commits need the standby on ${node}, which is current. Repair the others first`]
+    : [];
+}
+
+function dataRefusals(
+  { name, server, managed }: Database,
+  node: NodeName,
+  { data }: PlaceSurvey,
+): string[] {
+  if ((data?.length ?? 0) > 0) return [];
+  const remedy =
+    managed === null ? "copy it by hand" : `use \`quorate database add-node ${name} ${node}\``;
+  return [`${node} has no data in ${server.dataDirectory}. Mount its disk, or ${remedy}`];
 }
 
 /** A copy under a missing mount would be hidden later by the disk's older one. */

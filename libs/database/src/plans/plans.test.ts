@@ -64,7 +64,7 @@ function create(second = {}, request = {}) {
   });
 }
 
-function adopt(changed = {}, more = {}) {
+function adopt(changed = {}, { startMode = "auto", complaint = null, ...more } = {}) {
   const values = {
     data_checksums: "off",
     hba_file: `${MAIN.configDirectory}/pg_hba.conf`,
@@ -77,11 +77,14 @@ function adopt(changed = {}, more = {}) {
   const settings = { ...Object.fromEntries(usual), ...changed };
   const survey = { system: "1", bytes: 1, settings, locales: [], foreignFiles: [], ...more };
   const place = { data: ["PG_VERSION"], config: ["postgresql.conf"] };
-  const cluster = { ...DEFAULT, isEmpty: false };
+  const cluster = { ...DEFAULT, isEmpty: false, startMode };
   const nodes = NODES.map((node) =>
     surveyed(node, { place, machine: node === "n1" ? { clusters: [cluster] } : {} }),
   );
-  return create({}, { server: MAIN, origin: { kind: "adopted", cluster, survey }, nodes });
+  return create(
+    {},
+    { server: MAIN, origin: { kind: "adopted", cluster, survey, complaint }, nodes },
+  );
 }
 
 const reasonsOf = (plan) => plan.reasons?.join("\n") ?? "none";
@@ -145,6 +148,9 @@ describe("create", () => {
       "RESET primary_conninfo",
     ],
     [{}, { foreignFiles: ["/x.conf"] }, "regular files of postgres: /x.conf"],
+    [{}, { hasUnloggedRows: true }, "has rows in unlogged tables"],
+    [{}, { startMode: "disabled" }, "could not be restarted"],
+    [{}, { complaint: "syntax error" }, "would not restart with its present files: syntax error"],
   ])("an adoption refuses %j %j", (settings, more, reason) => {
     expect(reasonsOf(adopt(settings, more))).toContain(reason);
   });
@@ -164,6 +170,9 @@ describe("a database whose primary is on n2", () => {
   const place = { ...PLACE, data: ["PG_VERSION"], system: "1", recordedDisk: "/" };
   const recopy = (request, given = situation()) =>
     planRecopy(given, { node: "n1", place, current: ["n1", "n3"], isNewDisk: false, ...request });
+
+  const remove = (node, given = situation()) =>
+    planRemoveNode(given, managed, { node, current: ["n1"] });
 
   test("restart takes the primary last, and needs all copies", () => {
     expect(stepsOf(planRestart(situation(), null)).match(/n\d:stop!/g)).toEqual([
@@ -187,6 +196,7 @@ describe("a database whose primary is on n2", () => {
     const restore = (changes, given = situation({ n1: "stopped", n2: "primary" })) =>
       planRestore(given, {
         node: "n1",
+        others: [{ node: "n2", place }],
         place: { ...place, data: ["recovery.signal"], ...changes },
       });
     expect(stepsOf(restore({}))).toBe(
@@ -196,6 +206,29 @@ describe("a database whose primary is on n2", () => {
     expect(reasonsOf(restore({ data: ["PG_VERSION"] }))).toContain("no recovery.signal");
     expect(reasonsOf(restore({ system: "2" }))).toContain("another database");
     expect(reasonsOf(restore({}, situation()))).toContain("is running");
+  });
+
+  test.each([
+    [null, "n2 is not in service"],
+    [{ ...place, data: null }, "add-node shop n2"],
+    [{ ...place, recordedDisk: "/srv (UUID 1)" }, "Mount that disk"],
+  ])("restore does not wait for a node that cannot take a copy: %j", (unfit, note) => {
+    const stopped = situation({ n1: "stopped", n2: "stopped", n3: "stopped" });
+    const others = [
+      { node: "n2", place: unfit },
+      { node: "n3", place },
+    ];
+    const backup = { ...place, data: ["recovery.signal"] };
+    const plan = planRestore(stopped, { node: "n1", place: backup, others });
+    expect(stepsOf(plan)).toMatch(/n1:start n3:recopy! n3:await-current$/);
+    expect(plan.work.needs).toEqual(["n1", "n3"]);
+    expect(plan.notes).toEqual([expect.stringContaining(note)]);
+  });
+
+  test("a node that returns with its earlier copy still gives up its default server", () => {
+    const request = { target: surveyed("n4", { place }), primary: surveyed("n2"), locales: [] };
+    const { job } = planAddNode(situation(), managed, { ...request, bytes: 1 }).work;
+    expect(JSON.parse(job).displaced).toEqual({ n4: DEFAULT });
   });
 
   test("a new node is named to all servers before it may run", () => {
@@ -210,7 +243,17 @@ describe("a database whose primary is on n2", () => {
   });
 
   test("an offline node can be removed, but not the primary's", () => {
-    expect(planRemoveNode(withoutN3, managed, "n3").work.needs).toEqual(["n1", "n2"]);
-    expect(reasonsOf(planRemoveNode(situation(), managed, "n2"))).toContain("has the primary");
+    expect(remove("n3", withoutN3).work.needs).toEqual(["n1", "n2"]);
+    expect(reasonsOf(remove("n2"))).toContain("has the primary");
+  });
+
+  test("remove-node spares the last current standby, and needs a primary", () => {
+    expect(reasonsOf(remove("n1", withoutN3))).toContain("commits need the standby on n1");
+    expect(reasonsOf(remove("n2", situation({ n1: "standby" })))).toContain("has no primary");
+  });
+
+  test("remove-node takes a node that only the record still names", () => {
+    const named = { ...database, record: { ...record, standbys: "n1,n3,n4" } };
+    expect(remove("n4", { ...situation(), database: named }).kind).toBe("work");
   });
 });

@@ -7,6 +7,7 @@ import { LOCAL, configFile } from "../layout.ts";
 import { recordedSystem } from "../record.ts";
 import type { Task } from "../task.ts";
 import { hasOwnData, makeData, setAside } from "./data-directory.ts";
+import { requireOwnSettings } from "./prepare-node.ts";
 import { type StepInput, type StepResult, fail } from "./step.ts";
 
 /** A standby that applies nothing for this long needs WAL that its source no longer has. */
@@ -52,6 +53,7 @@ export function* copyAndFollow(input: StepInput<CreateJob>): Task<StepResult> {
 
 export function* catchUpAndStop(input: StepInput<CreateJob>): Task<StepResult> {
   if (!(yield* hasOwnData(input))) fail(`${input.job.server.dataDirectory} has been replaced`);
+  yield* requireOwnSettings(input);
   if (!(yield* catchUp(input))) fail(stallText(input));
   yield* host.stop();
   return {};

@@ -8,60 +8,89 @@ import { recordOf } from "../record.ts";
 import { addDatabase, setRecord } from "../resources.ts";
 import type { Task } from "../task.ts";
 import { discardUnfinished, hasOwnData, readStopped, setAside } from "./data-directory.ts";
-import { setStartMode } from "./prepare-node.ts";
+import { requireOwnSettings, setStartMode } from "./prepare-node.ts";
 import { replicationFile, resumeService } from "./prepare-source.ts";
 import { type Step, type StepInput, type StepResult, fail } from "./step.ts";
 
 /** After these errors, a change may still be stored. */
 const UNDECIDED = ["QUORATE_TIMEOUT", "QUORATE_DISCONNECTED", "QUORATE_NO_QUORUM"];
 
-/** Once the resources exist, the servers are the cluster's, and a repeated step leaves them. */
+const HANDED_OVER = { handedOver: "yes" };
+
+/**
+ * Once the resources exist, the servers are the cluster's, and a repeated step leaves them. That
+ * holds even after the resources were deleted: another node may have had the primary.
+ */
 export function beforeHandOver(step: Step<CreateJob>, text: string = ""): Step<CreateJob> {
   return function* (input) {
     const { database } = yield* host.readDefinition();
-    if (database === null) return yield* step(input);
-    if (database.server.dataDirectory !== input.job.server.dataDirectory)
+    if (database === null && input.facts["handedOver"] === undefined) return yield* step(input);
+    if (database !== null && database.server.dataDirectory !== input.job.server.dataDirectory)
       fail(`another database has been named ${database.name} meanwhile`);
-    return { text };
+    return { text, facts: HANDED_OVER };
   };
 }
 
 /** Does the slow parts of the hand-over while the source still serves. */
-export function* readyHandOver({ job }: StepInput<CreateJob>): Task<StepResult> {
-  yield* host.change(addDatabase(job), "check");
+export function* readyHandOver(input: StepInput<CreateJob>): Task<StepResult> {
+  yield* requireOwnSettings(input);
+  yield* host.change(addDatabase(input.job), "check");
   yield* host.checkpoint();
   return {};
+}
+
+/** An adopted server returns to service after a failure, unless the resources may exist. */
+export function* handOver(input: StepInput<CreateJob>): Task<StepResult> {
+  const { job } = input;
+  let isOffered = false;
+  try {
+    yield* stopAndRecord(input);
+    isOffered = true;
+    yield* host.change(addDatabase(job), "store");
+  } catch (error) {
+    if (job.origin.kind === "adopted" && (!isOffered || (yield* isRejection(error))))
+      yield* serveAlone(job, job.origin);
+    throw error;
+  }
+  return { text: `added the resource ${job.clone}`, facts: HANDED_OVER };
 }
 
 /**
  * The record comes before the resources. The copies lack the source's last commits, and without a
  * record two of them could prove each other complete.
  */
-export function* handOver({ job, node, facts }: StepInput<CreateJob>): Task<StepResult> {
+function* stopAndRecord({ job, node, facts }: StepInput<CreateJob>): Task {
   const { server, origin, nodes, isSynchronous } = job;
+  yield* host.share([replicationFile(job, "replicating")], nodes);
+  if ((yield* host.configured(STANDBY_NAMES)) !== (isSynchronous ? standbyNames(nodes) : ""))
+    fail(`another file overrides ${STANDBY_NAMES} of ${SHARED.replication}. Remove that line`);
+  if (origin.kind === "adopted") yield* host.controlCluster(clusterOf(server), "stop");
+  else yield* host.stop();
+  yield* setStartMode(clusterOf(server), "disabled");
+  const stopped = yield* readStopped(server);
+  if (stopped.system !== facts["system"]) fail(`${server.dataDirectory} has been replaced`);
+  const rule = isSynchronous
+    ? { standbys: nodes, acks: acksFor(nodes) }
+    : { standbys: [], acks: 0 };
+  const record = recordOf({ node, ...stopped, ...rule }, (yield* host.readDefinition()).record);
+  yield* host.change(setRecord(job, { source: node, record }), "store");
+}
+
+function* isRejection(error: unknown): Task<boolean> {
+  if (isQuorateError(error) && UNDECIDED.includes(error.code)) return false;
+  return (yield* host.readDefinition()).database === null;
+}
+
+/** The cluster may be the cause of the failure, so the server does not wait for it. */
+function* serveAlone(job: CreateJob, adoption: Adoption): Task {
+  const file = replicationFile(job, "copying");
+  yield* host.write(file.path, file.text);
+  yield* resumeService(job, adoption);
   try {
-    yield* host.share([replicationFile(job, "replicating")]);
-    if ((yield* host.configured(STANDBY_NAMES)) !== (isSynchronous ? standbyNames(nodes) : ""))
-      fail(`another file overrides ${STANDBY_NAMES} of ${SHARED.replication}. Remove that line`);
-    if (origin.kind === "adopted") yield* host.controlCluster(clusterOf(server), "stop");
-    else yield* host.stop();
-    yield* setStartMode(clusterOf(server), "disabled");
-    const stopped = yield* readStopped(server);
-    if (stopped.system !== facts["system"]) fail(`${server.dataDirectory} has been replaced`);
-    const rule = isSynchronous
-      ? { standbys: nodes, acks: acksFor(nodes) }
-      : { standbys: [], acks: 0 };
-    const record = recordOf({ node, ...stopped, ...rule }, (yield* host.readDefinition()).record);
-    yield* host.change(setRecord(job, { source: node, record }), "store");
-    yield* host.change(addDatabase(job), "store");
-  } catch (error) {
-    if (origin.kind === "adopted" && !(isQuorateError(error) && UNDECIDED.includes(error.code))) {
-      yield* host.share([replicationFile(job, "copying")]);
-      yield* resumeService(job, origin);
-    }
-    throw error;
+    yield* host.share([file], job.nodes);
+  } catch {
+    // A resume shares the file again, and an abort removes it
   }
-  return { text: `added the resource ${job.clone}` };
 }
 
 export function* undoNode(input: StepInput<CreateJob>): Task<StepResult> {
@@ -92,5 +121,6 @@ function* release(job: CreateJob, adoption: Adoption): Task<StepResult> {
   if (fixed !== "") yield* host.write(access, own);
   yield* resumeService(job, adoption);
   yield* host.dropReplication();
-  return { text: `${clusterOf(server)} runs outside the cluster, as before` };
+  const how = adoption.needsRestart ? "and may listen on the network until a restart" : "as before";
+  return { text: `${clusterOf(server)} runs outside the cluster, ${how}` };
 }

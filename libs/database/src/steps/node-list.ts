@@ -8,7 +8,7 @@ import { STANDBY_NAMES, settingIn, standbyNames, withSettings } from "../config-
 import { host } from "../host.ts";
 import type { AddNodeJob, RemoveNodeJob } from "../job.ts";
 import { SHARED, configFile } from "../layout.ts";
-import { recordedSystem } from "../record.ts";
+import { recordedNodes, recordedSystem } from "../record.ts";
 import { replacePlacement } from "../resources.ts";
 import type { Task } from "../task.ts";
 import { discardUnfinished, hasOwnData, setAside } from "./data-directory.ts";
@@ -42,8 +42,8 @@ export function* listNodes({ job }: StepInput<AddNodeJob>): Task<StepResult> {
 
 export function* admitNode({ job }: StepInput<AddNodeJob>): Task<StepResult> {
   yield* awaitNone(RECORD_MS, function* () {
-    const { acks, primary, standbys = "" } = (yield* host.readDefinition()).record;
-    const isNamed = acks === "0" || [primary, ...standbys.split(",")].includes(job.node);
+    const { record } = yield* host.readDefinition();
+    const isNamed = record["acks"] === "0" || recordedNodes(record).includes(job.node);
     return isNamed ? null : "the primary to record the new standby";
   });
   yield* host.change(replacePlacement(job), "store");
@@ -57,6 +57,23 @@ export function* excludeNode({ job }: StepInput<NodeJob>): Task<StepResult> {
   yield* awaitStopped([job.node]);
   yield* setStandbyNames(job, nodes);
   return { text: `took ${job.node} out of the database, and left its files` };
+}
+
+/** A failover waits for every standby that the record names. */
+export function* awaitUnrecorded({ job }: StepInput<RemoveNodeJob>): Task<StepResult> {
+  yield* awaitNone(RECORD_MS, function* () {
+    const isNamed = recordedNodes((yield* host.readDefinition()).record).includes(job.node);
+    return isNamed ? `the primary to record that ${job.node} has left` : null;
+  });
+  return {};
+}
+
+/** An abort must not leave the name of a node that can no longer run. */
+export function* completeExclusion(input: StepInput<RemoveNodeJob>): Task<StepResult> {
+  const { node } = input.job;
+  const { database } = yield* host.readDefinition();
+  if (database?.managed?.nodes.includes(node) === false) return yield* excludeNode(input);
+  return { text: `left ${node} in the database` };
 }
 
 export function* discardDownload(input: StepInput<AddNodeJob>): Task<StepResult> {
@@ -74,7 +91,8 @@ function* setStandbyNames({ server }: NodeJob, nodes: readonly NodeName[]): Task
   const text = yield* host.readShared(path);
   const isSynchronous = (settingIn(text, STANDBY_NAMES) ?? "") !== "";
   if (isSynchronous)
-    yield* host.share([
-      { path, text: withSettings(text, { [STANDBY_NAMES]: standbyNames(nodes) }) },
-    ]);
+    yield* host.share(
+      [{ path, text: withSettings(text, { [STANDBY_NAMES]: standbyNames(nodes) }) }],
+      nodes,
+    );
 }

@@ -1,11 +1,13 @@
 /** Readies a node for its first copy: the port, and the files that belong to this node. */
-import { replicationLogin, withSettings } from "../config-text.ts";
+import { listensEverywhere, replicationLogin, withSettings } from "../config-text.ts";
 import { host } from "../host.ts";
-import type { CopyingJob, DebianCluster } from "../job.ts";
+import type { CopyingJob, CreateJob, DebianCluster } from "../job.ts";
 import { LOCAL, configFile, debianServer } from "../layout.ts";
 import type { Task } from "../task.ts";
 import { hasOwnData, setAside } from "./data-directory.ts";
 import { type StepInput, type StepResult, fail } from "./step.ts";
+
+const ESSENTIAL = ["listen_addresses", "hot_standby", "wal_log_hints", "stats_temp_directory"];
 
 export function* prepareNode(input: StepInput<CopyingJob>): Task<StepResult> {
   const { job, node } = input;
@@ -26,6 +28,23 @@ export function* writeNodeFiles({ job, node }: StepInput<CopyingJob>): Task {
   const comment = "# Written by `quorate database` for this node. Do not share it.\n";
   const text = withSettings(comment, { primary_conninfo: login });
   yield* host.write(configFile(server, LOCAL.node), text);
+}
+
+/** A later line, such as one at the end of postgresql.conf, would cut the standbys off. */
+export function* requireOwnSettings({ job, node }: StepInput<CreateJob>): Task {
+  const { server, address, settings } = job;
+  const wanted = {
+    ...Object.fromEntries(Object.entries(settings).filter(([name]) => ESSENTIAL.includes(name))),
+    primary_conninfo: replicationLogin(server, address, node),
+    primary_slot_name: "",
+  };
+  for (const [name, value] of Object.entries(wanted)) {
+    const found = yield* host.configured(name);
+    if (name === "listen_addresses" ? !listensEverywhere(found, address) : found !== value) {
+      const files = `the files in ${server.configDirectory} or postgresql.auto.conf`;
+      fail(`${files} set ${name}, which replication needs for itself. Remove your line`);
+    }
+  }
 }
 
 export function* setStartMode(cluster: string, mode: string): Task {

@@ -12,7 +12,7 @@ import type { Adoption, CreateJob } from "../job.ts";
 import { LOCAL, SHARED, clusterOf, configFile, isSharedName } from "../layout.ts";
 import type { Task } from "../task.ts";
 import { makeData } from "./data-directory.ts";
-import { setStartMode, writeNodeFiles } from "./prepare-node.ts";
+import { requireOwnSettings, setStartMode, writeNodeFiles } from "./prepare-node.ts";
 import { type StepInput, type StepResult, awaitNone, fail } from "./step.ts";
 
 const RECOVERY_MS = 3_600_000;
@@ -28,7 +28,10 @@ export function* prepareSource(input: StepInput<CreateJob>): Task<StepResult> {
 }
 
 /** Commits wait for the standbys only once the cluster runs them. */
-export function replicationFile(job: CreateJob, stage: "copying" | "replicating"): SharedText {
+export function replicationFile(
+  job: CreateJob,
+  stage: "copying" | "replicating",
+): Required<SharedText> {
   const comment = "# Written by `quorate database`. Settings in settings.conf override these.\n";
   const names = job.isSynchronous ? standbyNames(job.nodes) : "";
   const settings = { ...job.settings, ...(stage === "replicating" && { [STANDBY_NAMES]: names }) };
@@ -61,15 +64,16 @@ function* create(
   const { job } = input;
   const { server } = job;
   const main = configFile(server, SHARED.main);
+  const settings = configFile(server, SHARED.settings);
   const isMade = yield* makeData(input, function* (directory) {
-    // These are left from an earlier attempt, and pg_createcluster would refuse them
+    // An earlier database or attempt has left these, and pg_createcluster would refuse them
     yield* host.forgetShared(server.configDirectory);
-    for (const path of [main, configFile(server, SHARED.access)])
+    for (const path of [main, configFile(server, SHARED.access), settings])
       if ((yield* host.read(path)) !== null) yield* host.rename(path, `${path}.old`);
     yield* host.createCluster({ directory, locale });
     const text = (yield* host.read(main)) ?? fail(`pg_createcluster has not written ${main}`);
     yield* host.write(main, withSettings(text, { data_directory: server.dataDirectory }));
-    yield* host.write(configFile(server, SHARED.settings), "# See `quorate database set`.\n");
+    yield* host.write(settings, "# See `quorate database set`.\n");
     return true;
   });
   yield* shareConfiguration(job, defaultRules(job.address, job.prefix));
@@ -90,6 +94,7 @@ function* open(input: StepInput<CreateJob>, adoption: Adoption): Task<string> {
   const rules = (yield* host.read(access)) ?? fail(`${access} cannot be read`);
   yield* writeNodeFiles(input);
   yield* shareConfiguration(job, splitRules(rules).own);
+  yield* requireOwnSettings(input);
   const mustRestart = adoption.needsRestart && input.facts["system"] === undefined;
   if (mustRestart) yield* host.controlCluster(cluster, "stop");
   yield* resumeService(job, adoption);
@@ -104,9 +109,12 @@ function* shareConfiguration(job: CreateJob, ownRules: string): Task {
     ...nested.map((name) => `conf.d/${name}`),
   ].filter((name) => isSharedName(name) && name !== SHARED.access && name !== SHARED.replication);
   const rules = clusterRules(job.address, job.prefix) + ownRules;
-  yield* host.share([
-    ...names.map((name) => ({ path: configFile(server, name) })),
-    { path: configFile(server, SHARED.access), text: rules },
-    replicationFile(job, "copying"),
-  ]);
+  yield* host.share(
+    [
+      ...names.map((name) => ({ path: configFile(server, name) })),
+      { path: configFile(server, SHARED.access), text: rules },
+      replicationFile(job, "copying"),
+    ],
+    job.nodes,
+  );
 }

@@ -5,7 +5,7 @@
 import { STANDBY_NAMES } from "../config-text.ts";
 import { host } from "../host.ts";
 import type { RestoreJob } from "../job.ts";
-import { recordOf } from "../record.ts";
+import { recordOf, recordedNodes } from "../record.ts";
 import { ban, clearBan, setMeta, setRecord } from "../resources.ts";
 import type { Task } from "../task.ts";
 import { hasOwnData, readStopped, stamp } from "./data-directory.ts";
@@ -59,15 +59,14 @@ export function* recover(input: Input): Task<StepResult> {
 /** The other copies are banned until they are replaced, because they have newer data. */
 export function* recordRestored(input: Input): Task<StepResult> {
   const { job, node } = input;
-  const { server, clone, nodes } = job;
+  const { server, clone, replaced } = job;
   yield* requireStopped(input);
   yield* requireRestored(input);
   const stopped = yield* readStopped(server);
   const { record: previous } = yield* host.readDefinition();
-  const { primary = "", standbys = "", acks = "0" } = previous;
-  const rule = { standbys: `${primary},${standbys}`.match(/[^,]+/g) ?? [], acks: Number(acks) };
+  const rule = { standbys: recordedNodes(previous), acks: Number(previous["acks"] ?? 0) };
   const record = recordOf({ node, ...stopped, ...rule }, previous);
-  const bans = nodes.map((one) => (one === node ? clearBan(clone, one) : ban(clone, one)));
+  const bans = [clearBan(clone, node), ...replaced.map((one) => ban(clone, one))];
   yield* host.change([...bans, ...setRecord(job, { source: node, record })], "store");
   for (const mark of MARKS) yield* host.removeFile(`${server.dataDirectory}/quorate.${mark}`);
   // The backup has replaced the data of an interrupted rewind, whose marker would prevent a start
@@ -96,15 +95,26 @@ export function* replaceNewerCopy(input: Input): Task<StepResult> {
   return result;
 }
 
+/**
+ * Leaves no ban and no maintenance, either of which would keep commits waiting. The record alone
+ * keeps a newer copy from being promoted, as it does for a node that was offline.
+ */
 export function* undoRestore(input: Input): Task<StepResult> {
-  const { job } = input;
-  const { database } = yield* host.readDefinition();
-  if (database?.isDisabled === false)
-    return { text: `\`quorate resource clear ${job.clone}\` lets the remaining copies start` };
-  const isOurs = (yield* host.readCopies()).every(({ role }) => role === "stopped");
+  const { job, node } = input;
+  const { clone, replaced } = job;
+  const { database, record } = yield* host.readDefinition();
+  if (database === null) return {};
+  const { isDisabled, isInMaintenance } = database;
+  const own = (yield* host.readCopies()).find((one) => one.node === node);
+  const isOurs = (isDisabled || isInMaintenance) && own?.role === "stopped";
   if (isOurs && (yield* hasOwnData(input))) yield* host.stop();
-  yield* host.change([setMeta(job.clone, { maintenance: null })], "store");
-  return { text: `the database stays stopped until \`quorate resource enable ${job.clone}\`` };
+  const isRecorded = Number(record["generation"]) > job.generation;
+  const bans = isRecorded ? replaced.map((one) => clearBan(clone, one)) : [];
+  yield* host.change([...bans, setMeta(clone, { maintenance: null })], "store");
+  const data = isRecorded
+    ? "the backup is the database already, and will replace the other copies"
+    : "the other copies remain the database";
+  return { text: isDisabled ? `${data}. To start it: quorate resource enable ${clone}` : data };
 }
 
 function* requireStopped({ job }: Input): Task {

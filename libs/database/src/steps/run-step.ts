@@ -6,6 +6,8 @@ import { catchUpAndStop, copyAndFollow } from "./first-copy.ts";
 import { beforeHandOver, handOver, readyHandOver, undoNode } from "./hand-over.ts";
 import {
   admitNode,
+  awaitUnrecorded,
+  completeExclusion,
   copyToNewNode,
   discardDownload,
   excludeNode,
@@ -43,7 +45,7 @@ const STEPS: { readonly [V in Verb]: Table<V> } = {
     "catch-up": beforeHandOver(catchUpAndStop),
     "hand-over": beforeHandOver(handOver),
     "await-commit": awaitCommit,
-    undo: beforeHandOver(undoNode, "undid nothing: the cluster already runs the database"),
+    undo: beforeHandOver(undoNode, "undid nothing: the cluster has taken the database over"),
   },
   "add-node": {
     copy: copyToNewNode,
@@ -54,7 +56,12 @@ const STEPS: { readonly [V in Verb]: Table<V> } = {
     discard: discardDownload,
     exclude: excludeNode,
   },
-  "remove-node": { exclude: excludeNode, reload: reloadServer },
+  "remove-node": {
+    exclude: excludeNode,
+    reload: reloadServer,
+    "await-record": awaitUnrecorded,
+    undo: completeExclusion,
+  },
   restart: { "await-spare": awaitSpare, stop: awaitReplacement, "await-current": awaitCurrent },
   recopy: { recopy, "await-current": awaitCurrent },
   restore: {

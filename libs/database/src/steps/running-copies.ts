@@ -53,7 +53,11 @@ export function* awaitCurrent({ node }: StepInput<Job>): Task<StepResult> {
 export function* awaitCommit({ job, node }: StepInput<CreateJob>): Task<StepResult> {
   yield* awaitNone(CATCH_UP_MS, () => findLaggard(job.nodes));
   yield* host.commitAt(replicationLogin(job.server, job.address, node));
-  yield* awaitNone(SPARE_MS, () => findUnscored(job.nodes));
+  yield* awaitNone(SPARE_MS, function* () {
+    return (
+      (yield* findUnscored(job.nodes)) ?? (yield* findLaggard(job.nodes, { needsSetup: true }))
+    );
+  });
   return {};
 }
 

@@ -5,6 +5,7 @@
  */
 import type { NodeName } from "@quorate/core";
 import {
+  type Call,
   type Database,
   type Host,
   type Job,
@@ -29,6 +30,8 @@ export interface ModelStep {
   readonly facts: Facts;
   /** Called before each call. If it returns true, the step ends there, as by a power cut. */
   readonly isCut?: (call: string) => boolean;
+  /** Called before each call, which fails if this throws. */
+  readonly disturb?: (call: Call) => void;
 }
 
 export type ModelOutcome =
@@ -69,7 +72,7 @@ export class ModelSite {
     return this.machines.get(this.job.source)!;
   }
 
-  perform({ node, action, facts, isCut = () => false }: ModelStep): ModelOutcome {
+  perform({ node, action, facts, isCut = () => false, disturb }: ModelStep): ModelOutcome {
     const machine = this.machines.get(node)!;
     const ports = this.#portsOf(machine);
     const task = runStep(action, { job: this.job, node, facts });
@@ -83,7 +86,10 @@ export class ModelSite {
           if (directory !== undefined) machine.files.write(`${directory}/unfinished`, "");
           return { outcome: "cut", text: call.name };
         }
-        const answer = attempt(() => performCall<Host>(ports, call));
+        const answer = attempt(() => {
+          disturb?.(call);
+          return performCall<Host>(ports, call);
+        });
         this.#checkData(machine);
         next = "error" in answer ? task.throw(answer.error) : task.next(answer.value);
       }
@@ -170,10 +176,12 @@ export class ModelSite {
         if (stamp !== null) machine.files.write(`${directory}/quorate.run`, stamp);
         return 1_000;
       },
-      configured: (name) =>
-        new RegExp(`^${name} = '(.*)'$`, "m").exec(
-          machine.files.read(`${configDirectory}/conf.d/quorate.conf`) ?? "",
-        )?.[1] ?? "",
+      configured(name) {
+        const directory = `${configDirectory}/conf.d`;
+        const files = machine.files.list(directory)!.toSorted();
+        const text = files.map((file) => machine.files.read(`${directory}/${file}`)).join("");
+        return [...text.matchAll(new RegExp(`^${name} = '(.*)'$`, "gm"))].at(-1)?.[1] ?? "";
+      },
       isRunning: () => machine.running.has(dataDirectory),
       start() {
         if (machine.running.size > 0) throw new Error("the port is in use");
@@ -265,6 +273,7 @@ function planOf(
     system: source.data(DEFAULT_SERVER.dataDirectory)!.system,
     isInRecovery: false,
     bytes: 1_000,
+    hasUnloggedRows: false,
     settings: Object.fromEntries(
       Object.entries(settings).map(([name, value]) => [name, { value, file: "" }]),
     ),
@@ -285,7 +294,7 @@ function planOf(
     origin:
       origin === "new"
         ? { kind: "new", locale: "C", verifier: "" }
-        : { kind: "adopted", cluster: source.cluster(DEFAULT_CLUSTER)!, survey },
+        : { kind: "adopted", cluster: source.cluster(DEFAULT_CLUSTER)!, survey, complaint: null },
     nodes: machines.map((machine, at) => ({
       node: machine.name,
       machine: {

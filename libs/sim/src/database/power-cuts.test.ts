@@ -1,4 +1,5 @@
 /** Cuts the power of each node before each call of `quorate database create`. */
+import { QuorateError } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { DEFAULT_SERVER } from "./model-machine.ts";
 import { ModelSite } from "./model-site.ts";
@@ -103,4 +104,87 @@ test("a default server that has got data since the plan keeps running", () => {
   machine.setData(DEFAULT_SERVER.dataDirectory, { position: 1 });
   expect(advance(site, { facts: {} }, site.work.steps, 0).text).toContain("no longer empty");
   expect([...machine.running]).toEqual([DEFAULT_SERVER.dataDirectory]);
+});
+
+test.each([
+  "listen_addresses = '192.0.2.1'",
+  "primary_conninfo = 'host=old'",
+  "primary_slot_name = 'a'",
+])("a later line %s halts an adoption while the server still serves", (line) => {
+  for (const node of ["n1", "n3"]) {
+    const site = new ModelSite(NODES, "adopted");
+    const file = `${DEFAULT_SERVER.configDirectory}/conf.d/site.conf`;
+    site.machines.get(node).files.write(file, `${line}\n`);
+    const halt = advance(site, { facts: {} }, site.work.steps, 0);
+    expect(halt?.text).toContain(`set ${line.split(" ")[0]}`);
+    expect([...site.source.running]).toEqual([DEFAULT_SERVER.dataDirectory]);
+  }
+});
+
+test("a new database keeps the settings of an earlier one", () => {
+  const site = new ModelSite(NODES, "new");
+  const directory = `${site.job.server.configDirectory}/conf.d`;
+  site.source.files.makeDirectory(directory);
+  site.source.files.write(`${directory}/settings.conf`, "work_mem = '1GB'\n");
+  expect(advance(site, { facts: {} }, site.work.steps, 0)).toBeNull();
+  expect(site.source.files.read(`${directory}/settings.conf.old`)).toBe("work_mem = '1GB'\n");
+});
+
+describe("the hand-over of an adopted server", () => {
+  const CLUSTER_CALLS = new Set(["share", "change", "readDefinition"]);
+  const isAdding = ({ name, args }) => name === "change" && args[0][0].kind === "create";
+
+  function handOver(disturb) {
+    const site = new ModelSite(NODES, "adopted");
+    const run = { facts: {} };
+    const { steps } = site.work;
+    const { at } = advance(site, run, steps, 0, ({ action }) => action === "hand-over");
+    const { outcome } = site.perform({
+      ...steps[at],
+      ...run,
+      disturb: (call) => disturb(call, site),
+    });
+    expect(outcome).toBe("failed");
+    return { site, run };
+  }
+
+  test.each(["configured", "readControl"])(
+    "returns it to service if the quorum is lost at %s, and can be resumed",
+    (first) => {
+      let isLost = false;
+      const { site, run } = handOver(({ name }) => {
+        isLost ||= name === first;
+        if (isLost && CLUSTER_CALLS.has(name)) throw new QuorateError("QUORATE_NO_QUORUM", "lost");
+      });
+      expect(site.source.cluster("15/main")).toMatchObject({ isRunning: true, startMode: "auto" });
+      const file = `${DEFAULT_SERVER.configDirectory}/conf.d/quorate.conf`;
+      expect(site.source.files.read(file)).not.toContain("synchronous_standby_names");
+      expect(advance(site, run, site.work.steps, 0)).toBeNull();
+    },
+  );
+
+  test.each([
+    ["QUORATE_UNSAFE", false, true],
+    ["QUORATE_TIMEOUT", false, false],
+    ["QUORATE_INTERNAL", true, false],
+  ])("after %s, with the resources stored: %s, starts it: %s", (code, isStored, isRunning) => {
+    const { site } = handOver((call, disturbed) => {
+      if (!isAdding(call)) return;
+      disturbed.isHandedOver = isStored;
+      throw new QuorateError(code, "failed");
+    });
+    expect(site.source.cluster("15/main").isRunning).toBe(isRunning);
+  });
+
+  test("is not undone after the resources were deleted, when another node may be ahead", () => {
+    const site = new ModelSite(NODES, "adopted");
+    const run = { facts: {} };
+    advance(site, run, site.work.steps, 0, ({ action }) => action === "await-commit");
+    site.isHandedOver = false;
+    expect(advance(site, run, site.work.undo, 0)).toBeNull();
+    for (const machine of site.machines.values()) {
+      expect(machine.running.size).toBe(0);
+      expect(machine.data(DEFAULT_SERVER.dataDirectory)?.system).toBe("1");
+    }
+  });
 });

@@ -18,20 +18,26 @@ const SURVEY = `select json_build_object(
     union select setting from pg_settings where setting <> ''
       and (name = 'ident_file' or name ~ '^ssl_.*_file$' and current_setting('ssl') = 'on')))`;
 
+/** An unlogged table has an empty init fork. That of an index or a sequence has pages. */
+const UNLOGGED_ROWS = `find "$0/base" -ignore_readdir_race -name '*_init' -empty |
+  while read -r fork; do [ ! -s "\${fork%_init}" ] || echo; done`;
+
 export async function surveySource({ owner }: Accounts, server: Server): Promise<SourceSurvey> {
   const local = localServer(owner, server);
   const { dataDirectory, configDirectory } = server;
   const foreign = ["-maxdepth", "2", "!", "-type", "d", "(", "-type", "l", "-o", "!", "-user"];
-  const [found, control, names] = await Promise.all([
-    local.queryJson<Omit<SourceSurvey, "system" | "foreignFiles">>(SURVEY),
+  const [found, control, names, unlogged] = await Promise.all([
+    local.queryJson<Omit<SourceSurvey, "system" | "foreignFiles" | "hasUnloggedRows">>(SURVEY),
     local.readControl(dataDirectory),
     owner.must(["find", configDirectory!, ...foreign, owner.name, ")", "-printf", "%P\\n"]),
+    owner.must(["sh", "-ec", UNLOGGED_ROWS, dataDirectory]),
   ]);
   if (control === null) throw new Error(`${dataDirectory} has no readable control file`);
   const foreignNames = names.split("\n").filter(isSharedName);
   return {
     ...found,
     system: control.system,
+    hasUnloggedRows: unlogged !== "",
     namedFiles: found.namedFiles.map((path) => resolve(dataDirectory, path)),
     foreignFiles: foreignNames.map((name) => `${configDirectory}/${name}`),
   };

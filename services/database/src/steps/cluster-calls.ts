@@ -56,10 +56,10 @@ export function clusterCalls(parts: ClusterParts): Performers<Cluster> {
     async readShared(path) {
       return Buffer.from((await client.readFile({ path })).file!.content).toString("latin1");
     },
-    async share(files) {
+    async share(files, nodes) {
       const known = await client.listFiles({ withoutNodes: true });
       await Promise.all(files.map((file) => shareOne(parts, file, known)));
-      await spread(client, { paths: files.map(({ path }) => path), nodes: job.nodes });
+      await spread(client, { paths: files.map(({ path }) => path), nodes });
     },
     fetchShared: async (directory) =>
       spread(client, { paths: await sharedIn(directory), nodes: [node] }),

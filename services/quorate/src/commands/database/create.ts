@@ -28,7 +28,7 @@ import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import type { Command } from "commander";
 import { askNode, askNodes } from "./ask-nodes.ts";
 import { type CreateFlags, checkCreateInput, withCreateFlags } from "./create-options.ts";
-import { knownNode, memberNames } from "./read-situation.ts";
+import { isInService, knownNode, memberNames } from "./read-situation.ts";
 import { newJobId, refuse, requireNoRun, startWork } from "./start-work.ts";
 
 type Origin = Pick<CreateRequest, "server" | "origin">;
@@ -140,9 +140,7 @@ function clusterObstacles(
     ...(status.options.maintenanceMode ? ["the cluster is in maintenance. End that first"] : []),
     ...(status.options.symmetricCluster ? [] : ["symmetric-cluster is off, so no copy would run"]),
     ...status.nodes
-      .filter(
-        (one) => members.includes(one.name) && (!one.online || one.standby || one.maintenance),
-      )
+      .filter((one) => members.includes(one.name) && !isInService(one))
       .map((one) => `${one.name} is ${one.state}, and every node must be in service`),
   ];
 }
@@ -178,7 +176,10 @@ async function adoptedOrigin(cli: Cli, name: string, { source, machine }: Source
     refuse([`the path ${cluster.dataDirectory} may have only letters, digits and . @ + - _`]);
   const server = debianServer(name, cluster.port, cluster.dataDirectory);
   const survey = await askNode(cli, source, "source", { server });
-  return { server, origin: { kind: "adopted", cluster, survey } };
+  // Such a server may restart before a copy has shown that the files work
+  const mayRestart = survey.settings["listen_addresses"]?.value !== "*";
+  const complaint = mayRestart ? await askNode(cli, source, "trial", { server, files: [] }) : null;
+  return { server, origin: { kind: "adopted", cluster, survey, complaint } };
 }
 
 function requireSupported(version: string): void {

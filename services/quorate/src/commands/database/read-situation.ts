@@ -2,7 +2,13 @@
 import { effectiveMeta, isTrue } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { type NodeName, spellNode } from "@quorate/core";
-import { type Database, type Situation, copyStatuses, findDatabases } from "@quorate/database";
+import {
+  type Database,
+  type Situation,
+  copyStatuses,
+  findDatabases,
+  recordedNodes,
+} from "@quorate/database";
 import { type ClusterStatus, isWitness } from "@quorate/wire";
 import { newJobId, refuse } from "./start-work.ts";
 
@@ -24,8 +30,7 @@ export async function readSituation(cli: Cli, name: string): Promise<Found> {
   }
   if (database.hasRules) refuse([`the parameters of ${database.name} have rules. Work by hand`]);
   const all = copyStatuses(status, database.name);
-  const { primary = "", standbys = "" } = database.record;
-  const recorded = [primary, ...standbys.split(",")];
+  const recorded = recordedNodes(database.record);
   const hasCopy = (node: NodeName): boolean =>
     database.managed?.nodes.includes(node) ??
     (recorded.includes(node) || all.some((one) => one.node === node && one.role !== "stopped"));
@@ -34,7 +39,7 @@ export async function readSituation(cli: Cli, name: string): Promise<Found> {
   );
   const isUnmanaged =
     status.options.maintenanceMode ||
-    isTrue(effectiveMeta(cib, database.name, "maintenance")) ||
+    database.isInMaintenance ||
     !isTrue(effectiveMeta(cib, database.name, "is-managed") ?? "true");
   const holds = [
     ...(isUnmanaged ? [`${database.clone} is unmanaged or in maintenance. End that first`] : []),
@@ -56,6 +61,14 @@ export function requireManaged({ name, managed }: Database): NonNullable<Databas
 /** The nodes that can run resources. */
 export function memberNames({ nodes }: ClusterStatus): readonly NodeName[] {
   return nodes.filter((one) => !isWitness(one)).map(({ name }) => name);
+}
+
+export function isInService({
+  online,
+  standby,
+  maintenance,
+}: ClusterStatus["nodes"][number]): boolean {
+  return online && !standby && !maintenance;
 }
 
 export function knownNode(typed: string, known: readonly NodeName[]): NodeName {

@@ -11,11 +11,13 @@ import {
   planRestart,
   planRestore,
   primaryOf,
+  recordedNodes,
 } from "@quorate/database";
 import type { Command } from "commander";
 import { askNode, askNodes } from "./ask-nodes.ts";
 import {
   type Found,
+  isInService,
   knownNode,
   memberNames,
   readSituation,
@@ -98,21 +100,19 @@ async function removeNode(
 ): Promise<number> {
   const found = await readIdle(cli, name);
   const managed = requireManaged(found.database);
-  return startWork(cli, planRemoveNode(found, managed, knownNode(typed, managed.nodes)), flags);
+  const named = new Set([...managed.nodes, ...recordedNodes(found.database.record)]);
+  const request = { node: knownNode(typed, [...named]), current: await readCurrent(cli, found) };
+  return startWork(cli, planRemoveNode(found, managed, request), flags);
 }
 
 async function recopy(cli: Cli, name: string, typed: string, flags: DiskFlags): Promise<number> {
   const found = await readIdle(cli, name);
-  const { server, name: primitive } = found.database;
+  const { server } = found.database;
   const node = nodeInService(found, typed);
-  const [place, copies] = await Promise.all([
+  const [place, current] = await Promise.all([
     askNode(cli, node, "place", { server, files: [] }),
-    (await cli.client()).replication(),
+    readCurrent(cli, found),
   ]);
-  const current = copies
-    .filter((one) => one.primitive === primitive && one.state === "current")
-    .map((one) => one.node)
-    .filter((one) => one !== primaryOf(found));
   const plan = planRecopy(found, { node, place, current, isNewDisk: flags.newDisk === true });
   return startOnDisk(cli, plan, { found, node, flags });
 }
@@ -124,8 +124,14 @@ async function restore(
 ): Promise<number> {
   const found = await readIdle(cli, name);
   const node = nodeInService(found, flags.from);
-  const place = await askNode(cli, node, "place", { server: found.database.server, files: [] });
-  const plan = planRestore(found, { node, place, isNewDisk: flags.newDisk === true });
+  const holders = found.status.nodes.filter((one) => found.nodes.includes(one.name));
+  const asked = [...new Set([node, ...holders.filter(isInService).map((one) => one.name)])];
+  const places = await askNodes(cli, asked, "place", { server: found.database.server, files: [] });
+  const others = holders
+    .filter((one) => one.name !== node)
+    .map((one) => ({ node: one.name, place: places[asked.indexOf(one.name)] ?? null }));
+  const isNewDisk = flags.newDisk === true;
+  const plan = planRestore(found, { node, place: places[0]!, isNewDisk, others });
   return startOnDisk(cli, plan, { found, node, flags });
 }
 
@@ -140,6 +146,14 @@ async function startOnDisk(
   return startWork(cli, plan, flags);
 }
 
+/** Returns the standbys that are current. */
+async function readCurrent(cli: Cli, found: Found): Promise<readonly NodeName[]> {
+  return (await (await cli.client()).replication())
+    .filter((one) => one.primitive === found.database.name && one.state === "current")
+    .map((one) => one.node)
+    .filter((one) => one !== primaryOf(found));
+}
+
 async function readIdle(cli: Cli, name: string): Promise<Found> {
   await requireNoRun(cli);
   const found = await readSituation(cli, name);
@@ -148,8 +162,6 @@ async function readIdle(cli: Cli, name: string): Promise<Found> {
 
 function nodeInService({ status }: Found, typed: string): NodeName {
   const name = knownNode(typed, memberNames(status));
-  const { online, standby, maintenance, state } = status.nodes.find((one) => one.name === name)!;
-  return online && !standby && !maintenance
-    ? name
-    : refuse([`${name} is ${state}, not in service`]);
+  const node = status.nodes.find((one) => one.name === name)!;
+  return isInService(node) ? name : refuse([`${name} is ${node.state}, not in service`]);
 }
