@@ -24,13 +24,7 @@ export interface Adopted {
 /** Keeps the WAL for a standby that was away. */
 const WAL_KEEP_MB = 1_024;
 /** The database's own files must be the last word on these. */
-const OWN_SETTINGS = [
-  "hot_standby",
-  "primary_conninfo",
-  "primary_slot_name",
-  "synchronous_standby_names",
-  "wal_log_hints",
-];
+const OWN_SETTINGS = ["hot_standby", "primary_conninfo", "primary_slot_name", "wal_log_hints"];
 
 /** Returns the lines of `quorate.conf`. `source` is null for a new server. */
 export function replicationSettings(
@@ -114,6 +108,11 @@ export function adoptionRefusals(
   need(
     valueOf("synchronous_standby_names") === "",
     `${subject} already has synchronous standbys. Remove its synchronous_standby_names first`,
+  );
+  const { file: namesFile = "" } = source.settings["synchronous_standby_names"] ?? {};
+  need(
+    namesFile === "",
+    `on ${node}, remove synchronous_standby_names from ${namesFile}, and reload`,
   );
   const isOverridden = (name: string): boolean =>
     source.settings[name]?.file.endsWith("/postgresql.auto.conf") === true;

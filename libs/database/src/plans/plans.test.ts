@@ -148,6 +148,7 @@ describe("create", () => {
       "RESET primary_conninfo",
     ],
     [{}, { foreignFiles: ["/x.conf"] }, "regular files of postgres: /x.conf"],
+    [{ synchronous_standby_names: { value: "", file: "/z.conf" } }, {}, "from /z.conf"],
     [{}, { hasUnloggedRows: true }, "has rows in unlogged tables"],
     [{}, { startMode: "disabled" }, "could not be restarted"],
     [{}, { complaint: "syntax error" }, "would not restart with its present files: syntax error"],

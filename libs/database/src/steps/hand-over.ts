@@ -61,12 +61,13 @@ export function* handOver(input: StepInput<CreateJob>): Task<StepResult> {
  */
 function* stopAndRecord({ job, node, facts }: StepInput<CreateJob>): Task {
   const { server, origin, nodes, isSynchronous } = job;
-  yield* host.share([replicationFile(job, "replicating")], nodes);
-  if ((yield* host.configured(STANDBY_NAMES)) !== (isSynchronous ? standbyNames(nodes) : ""))
-    fail(`another file overrides ${STANDBY_NAMES} of ${SHARED.replication}. Remove that line`);
   if (origin.kind === "adopted") yield* host.controlCluster(clusterOf(server), "stop");
   else yield* host.stop();
   yield* setStartMode(clusterOf(server), "disabled");
+  // A server that Debian started with this file would wait for standbys that do not run
+  yield* host.share([replicationFile(job, "replicating")], nodes);
+  if ((yield* host.configured(STANDBY_NAMES)) !== (isSynchronous ? standbyNames(nodes) : ""))
+    fail(`another file overrides ${STANDBY_NAMES} of ${SHARED.replication}. Remove that line`);
   const stopped = yield* readStopped(server);
   if (stopped.system !== facts["system"]) fail(`${server.dataDirectory} has been replaced`);
   const rule = isSynchronous

@@ -52,6 +52,9 @@ describe.each(["new", "adopted"])("a %s database", (origin) => {
       const dataOf = (machine) => machine.data(site.job.server.dataDirectory);
       const machines = [...site.machines.values()];
       const copies = machines.map(dataOf);
+      const rule = site.source.files.read(`${site.job.server.configDirectory}/conf.d/quorate.conf`);
+      const isServing = site.source.running.has(site.job.server.dataDirectory);
+      expect(isServing && rule?.includes("ANY "), `commits hang: ${title}`).toBeFalsy();
       expect(advance(site, run, site.work.undo, 0), title).toBeNull();
       if (site.isHandedOver) {
         expect(machines.map(dataOf), title).toEqual(copies);
