@@ -161,7 +161,8 @@ data_condition() {
   fi
 }
 
-# True if this server has written WAL as a primary that the cluster has not accepted.
+# True if this server has written WAL as a primary that the cluster has not accepted. During
+# a rewind, its WAL is partly the source's, and must not be archived from here either.
 has_stray_wal() {
-  [[ -e $data/quorate.stray || -e $data/quorate.forked ]]
+  [[ -e $data/quorate.stray || -e $data/quorate.forked ]] || is_half_rewound
 }
