@@ -93,6 +93,26 @@ test("the status shows the progress of a rewind", () => {
   expect(status!.copies[1]).toMatchObject({ node: "n2", role: "rewinding", percent: 40 });
 });
 
+test("the status advises a new copy only after a failed start", () => {
+  const { site } = database();
+  const [primary] = site.on("db", "promoted");
+  const node = site.world.names.find((name) => name !== primary)!;
+  const id = { resource: "db-clone", primitive: "db" };
+  const copies = [{ ...id, node: primary, state: "current", cause: "" }];
+  const inspected = [{ ...id, node, ...storage(null), faults: [] }];
+  const remedies = () =>
+    databaseStatuses(site.dc!.engine!.replica, { copies, inspected }, 0)[0]!.notes.map(
+      ({ remedy }) => remedy,
+    );
+  site.attribute(node, "standby", "on");
+  site.need("the stop", () => !site.on("db").includes(node));
+  expect(remedies()).toEqual([expect.stringMatching(/^For the reason: quorate why \S+$/)]);
+  site.exitCode = ({ task }) => (task === "start" ? 1 : null);
+  site.attribute(node, "standby", null);
+  site.run(10_000);
+  expect(remedies()).toEqual([expect.stringContaining(`quorate database recopy db ${node}`)]);
+});
+
 test("segments that wait for the archive become a warning late, and a gap at once", () => {
   const { site, conditions, shown } = database();
   site.attribute("n2", "db-archive", "pending:3");

@@ -1,5 +1,5 @@
 /** Says what the administrator of a database should know, and what to type. Pure. */
-import type { ResourceId } from "@quorate/core";
+import type { NodeName, ResourceId } from "@quorate/core";
 import { type Finding, SEVERITIES } from "@quorate/health";
 import type { DatabaseCopyStatus } from "./database-copy-status.ts";
 
@@ -16,6 +16,8 @@ interface Database {
   readonly name: ResourceId;
   readonly clone: ResourceId;
   readonly copies: readonly DatabaseCopyStatus[];
+  /** The nodes on which its start has failed. */
+  readonly failedOn: readonly NodeName[];
 }
 
 /** Worst first. */
@@ -34,19 +36,21 @@ export function databaseNotes(
 }
 
 /** A node without a data directory is not meant to have a copy, or has none yet. */
-function stopNotes({ name, clone, copies }: Database): readonly DatabaseNote[] {
+function stopNotes({ name, clone, copies, failedOn }: Database): readonly DatabaseNote[] {
   const hasSource = copies.some(({ role }) => role === "primary");
   return copies
     .filter(({ role, freePercent }) => role === "stopped" && freePercent !== null)
     .map(({ node }) => {
+      const hasFailed = failedOn.includes(node);
       const recopy = `To copy it anew: quorate database recopy ${name} ${node}`;
       return {
         kind: "stopped",
-        severity: "warning",
-        text: `${name} is stopped on ${node}`,
-        remedy: hasSource
-          ? `See \`quorate why ${clone}\`. ${recopy}`
-          : `For the reason: quorate why ${clone}`,
+        severity: hasFailed ? "warning" : "info",
+        text: `${name} ${hasFailed ? "has failed to start" : "is stopped"} on ${node}`,
+        remedy:
+          hasFailed && hasSource
+            ? `See \`quorate why ${clone}\`. ${recopy}`
+            : `For the reason: quorate why ${clone}`,
       };
     });
 }

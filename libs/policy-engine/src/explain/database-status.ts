@@ -9,7 +9,7 @@ import {
   replicatedPrimitives,
   replicationFindings,
 } from "@quorate/health";
-import type { Replica } from "@quorate/replica";
+import { type Replica, transientAttribute } from "@quorate/replica";
 import { witnessesIn } from "../node-state/witnesses.ts";
 import { type DatabaseAddress, databaseAddresses } from "./database-addresses.ts";
 import { type CheckedCopies, type DatabaseCopyStatus, copyStatus } from "./database-copy-status.ts";
@@ -54,6 +54,9 @@ export function databaseStatuses(
       );
       const own = findings.filter(({ resource }) => resource === clone);
       const addresses = databaseAddresses(cib, { name, clone }, members);
-      return { name, clone, copies, addresses, notes: databaseNotes({ name, clone, copies }, own) };
+      const failCount = `fail-count-${name}#start_0`;
+      const failedOn = members.filter((node) => transientAttribute(cib, node, failCount) !== null);
+      const notes = databaseNotes({ name, clone, copies, failedOn }, own);
+      return { name, clone, copies, addresses, notes };
     });
 }

@@ -73,10 +73,10 @@ test("shows the servers, the addresses, and what to type", async () => {
 
     warning: The copy of shop on elm is not current: it lags
              Wait until it has caught up. To work without it: quorate health accept replication elm
-    warning: shop is stopped on oak
-             See \`quorate why shop-ha\`. To copy it anew: quorate database recopy shop oak
     note: oak keeps previous data of shop: /shop.lost-1 (2 GB)
           Delete it when you no longer need it
+    note: shop is stopped on oak
+          For the reason: quorate why shop-ha
     note: A change of max_connections needs a restart on ash, elm
           To apply it: quorate database restart shop
     note: PostgreSQL 15.2 is installed, but 15.1 still runs on elm
