@@ -102,9 +102,9 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     reason:
       "An executor must know whether the ledger has a holder, and a stop carries the " +
       "conditions under which its failure fences no node.",
-    apply: (plan, { replica, found = [] }) => ({
+    apply: (plan, { replica, grants, found = [] }) => ({
       ...plan,
-      graph: withProviderMarks(withOperationMarks(plan.graph, replica), replica, found),
+      graph: withProviderMarks(withOperationMarks(plan.graph, replica, grants), replica, found),
     }),
   },
   {

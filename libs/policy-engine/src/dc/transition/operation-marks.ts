@@ -41,13 +41,14 @@ import {
 import type { Action, Graph } from "@quorate/transition";
 import { type OperationAction, isOperation, operationOf } from "../../io/action-to-operation.ts";
 import { withSecretMark } from "../../io/secret-mark.ts";
+import type { Grants } from "./grants.ts";
 
-export function withOperationMarks(graph: Graph, replica: Replica): Graph {
+export function withOperationMarks(graph: Graph, replica: Replica, grants: Grants): Graph {
   const known = lastKnownCib(replica);
   const actions = graph.actions.map((planned): Action => {
     if (!isOperation(planned)) return planned;
     const action = underArrivedDefinition(planned, graph, replica);
-    const marks = marksOf(action, replica);
+    const marks = marksOf(action, replica, grants);
     if (marks === null) return action;
     const marked = { ...action, meta: { ...action.meta, ...marks } };
     return isProbe(action) && !hasInconclusiveProbe(replica, action)
@@ -149,7 +150,11 @@ function underArrivedDefinition(
   return { ...action, agent: held.agent, parameters: held.parameters, meta };
 }
 
-function marksOf(action: OperationAction, replica: Replica): Record<string, string> | null {
+function marksOf(
+  action: OperationAction,
+  replica: Replica,
+  grants: Grants,
+): Record<string, string> | null {
   if (action.task === "stop") {
     if (BLOCKS_META in action.meta) return null;
     const conditions = stopConditions(replica, action).filter(
@@ -158,8 +163,9 @@ function marksOf(action: OperationAction, replica: Replica): Record<string, stri
     return conditions.length === 0 ? null : { [BLOCKS_META]: conditions.join(" ") };
   }
   if (!isProbe(action) && action.task !== "start") return null;
+  // The unsent grants of the last transition are in the ledger until their revocation is applied
   const isHeld = holdersOf(replica.ledger, action.resource).some(
-    ({ resource, node }) => node === action.node && resource === action.resource,
+    (one) => one.node === action.node && one.resource === action.resource && grants.counts(one),
   );
   if (!isHeld && isProbe(action) && runsElsewhere(action, replica)) return { [SPARE_META]: "true" };
   if (!isHeld || isMereTypo(replica, action)) return null;
