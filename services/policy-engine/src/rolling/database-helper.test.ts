@@ -2,6 +2,7 @@
 import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { HelperId, HelperOrder, HelperResult } from "@quorate/policy-engine";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createHelperPorts } from "./database-helper.ts";
@@ -118,6 +119,19 @@ test("an ended helper counts as running until its last process has gone", async 
   const first = engine();
   void first.begin();
   await awaitFile("ready");
+  first.ports.end();
+  expect((await first.result).outcome).toBe("failed");
+  expect(existsSync(join(dir, "cleaned"))).toBe(true);
+});
+
+test("a helper whose supervisor was killed counts as running, and can be ended", async () => {
+  install(`trap 'sleep 0.2; : >cleaned; exit 1' TERM; : >ready
+    for try in $(seq 200); do sleep 0.05; done`);
+  const first = engine();
+  void first.begin();
+  await Promise.all(["ready", "run/hook.began", "run/hook.group"].map(awaitFile));
+  process.kill(Number(read("run/hook.began").split(" ")[1]), "SIGKILL");
+  expect(await Promise.race([first.result, sleep(500, "running")])).toBe("running");
   first.ports.end();
   expect((await first.result).outcome).toBe("failed");
   expect(existsSync(join(dir, "cleaned"))).toBe(true);

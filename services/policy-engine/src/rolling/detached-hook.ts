@@ -159,9 +159,23 @@ export async function lastHookId(paths: HookPaths): Promise<number | null> {
 export async function isHookRunning(paths: HookPaths): Promise<boolean> {
   const began = await readRecord(paths, "began");
   if (began === null || (await readRecord(paths, "ended"))?.id === began.id) return false;
+  if (await isSupervisor(began.value)) return true;
+  // The hook outlives a supervisor that was killed, and stays in its session
+  const group = await readRecord(paths, "group");
+  return group?.id === began.id && (await sessionOf(group.value)) === began.value;
+}
+
+/** Returns null if the process has ended. */
+async function sessionOf(pid: string): Promise<string | null> {
+  const stat = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "");
+  const [state, , , session = null] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  return state === "Z" ? null : session;
+}
+
+async function isSupervisor(pid: string): Promise<boolean> {
   // The command line is empty for a moment during each exec
   for (let tries = 0; tries < 3; tries += 1) {
-    const line = await readFile(`/proc/${began.value}/cmdline`, "utf8").catch(() => null);
+    const line = await readFile(`/proc/${pid}/cmdline`, "utf8").catch(() => null);
     if (line !== "") return line?.includes("\0quorate-hook\0") === true;
     await sleep(POLL_MS);
   }
