@@ -22,7 +22,14 @@ import { simpleStatus } from "../../services/quorate/src/compat/pacemaker/mon/si
 import { runCli } from "../../services/quorate/src/run-cli.ts";
 
 const WEEK_MS = 7 * 86_400_000;
-const VALUES = { node: "n2", resource: "db", id: "db", peer: "n3", verb: "drill" };
+const VALUES = {
+  node: "n2",
+  resource: "db",
+  id: "db",
+  peer: "n3",
+  verb: "drill",
+  statusCommand: "quorate drill status",
+};
 /** `quorate fence` reads the nodes' names while it parses. */
 const connect = async () =>
   ({ cibQuery: async () => ({ xml: serializeCib(emptyCib()) }) }) as unknown as QuorateClient;

@@ -1073,7 +1073,7 @@ export const OF_CLUSTER = {
   "rolling-halted": {
     summary: "The {title} has halted: {cause}",
     remedy: "Run `quorate {verb} resume` or `quorate {verb} abort`",
-    command: "quorate {verb} status",
+    command: "{statusCommand}",
     causes: ["miswired/plug", "miswired/lost"],
   },
 } as const;

@@ -5,7 +5,7 @@ import { type PlannedStep, type RunControl, nodeState, nodesOfWork } from "@quor
 import { expect, test } from "vitest";
 import { conditionsOn } from "./checks/conditions.ts";
 import { prefer, primitive, promotable } from "./directed/scripted-cib.ts";
-import { ScriptedSite } from "./directed/scripted-site.ts";
+import { type AgentCall, ScriptedSite } from "./directed/scripted-site.ts";
 import { NO_EXTRAS, runScenario } from "./scenario.ts";
 
 /** Reads `ACTION NODE [RESUME-FROM]`. An action that begins with `stop` stops the copy. */
@@ -258,6 +258,43 @@ test("a failure of another copy halts a step that stops one, and lets that one s
   trial.durationsMs["stop"] = 1_000;
   trial.control("resume");
   expect(trial.rest().state).toBe("completed");
+});
+
+test("a failed start of the copy that a step stops does not halt the run", () => {
+  const trial = new Trial();
+  const broken = trial.followers.find((node) => !trial.on("db", "promoted").includes(node))!;
+  const isStart = ({ task, node }: AgentCall): boolean => task === "start" && node === broken;
+  trial.takesMs = (call) => (isStart(call) ? 3_000 : 50);
+  trial.exitCode = (call) => (isStart(call) ? 1 : null);
+  trial.calls.length = 0;
+  trial.node(broken).agents.lose("db");
+  trial.need("the restart", () => trial.calls.some(isStart));
+  trial.durationsMs["stop"] = 6_000;
+  trial.start([`stop ${broken}`]);
+  expect(trial.rest()).toMatchObject({ state: "completed", reason: "" });
+});
+
+test("a power cut of all nodes just after a step halts the run before the next", () => {
+  const trial = new Trial();
+  trial.durationsMs["a"] = 50;
+  trial.start([`a ${trial.followers[0]}`, "stop n1 0"]);
+  trial.need("the result", () => trial.replica.run!.reports[0]?.outcome === "ok", 5_000, 0.05);
+  // The entry that would order the next step must not survive
+  for (const node of trial.nodes) node.powerOff();
+  for (const node of trial.nodes) node.powerOn();
+  trial.run(15_000);
+  expect([trial.replica.run!.state, trial.story.includes("stop")]).toEqual(["halted", false]);
+});
+
+test("the condition of a halt names a command that shows the run", () => {
+  const trial = new Trial();
+  trial.failing.add("a");
+  trial.start(["a n1"]);
+  trial.run(10_000);
+  expect(conditionsOn(trial.dc!).find(({ kind }) => kind === "rolling-halted")).toMatchObject({
+    remedy: "Run `quorate database resume` or `quorate database abort`",
+    command: "quorate rolling status",
+  });
 });
 
 test.each([2])("runs end, and keep their order, under random faults: seed %i", (seed) => {

@@ -32,6 +32,7 @@ import {
   type Replica,
   isLost,
   miswiringOfRun,
+  runStatusCommand,
   runTitle,
 } from "@quorate/replica";
 import { leaseBounds } from "@quorate/watchdog";
@@ -215,7 +216,8 @@ function haltFindings({ run, drills }: Replica): readonly Finding[] {
   if (run?.state !== "halted") return [];
   const drain = run.turn?.isDrained === true ? `. ${run.turn.node} stays drained` : "";
   const verb = run.kind === "reboot" ? "rolling" : run.kind;
-  const halt = finding("rolling-halted", { title: runTitle(run), cause: run.reason + drain, verb });
+  const about = { title: runTitle(run), cause: run.reason + drain };
+  const halt = finding("rolling-halted", { ...about, verb, statusCommand: runStatusCommand(run) });
   if (miswiringOfRun({ run, drills }) !== null) return [{ ...halt, delayMs: RESUME_MS }];
   return [{ ...halt, repeats: "cluster.rolling-halted" }];
 }

@@ -41,7 +41,9 @@ export function advanceWork(input: WorkInput): CommandDraft | null {
   const known = run.turn.knownFailures;
   const failure = failuresDuring(input, step).find(({ key }) => !known.includes(key));
   if (failure !== undefined) return fail(input, step, failure.text);
-  if (report?.outcome === "ok") return goTo(input, work.at + 1);
+  // The next step relies on servers and checks that a reboot has made void
+  const stands = work.isUndoing || !hasRebooted(input, run.turn);
+  if (report?.outcome === "ok" && stands) return goTo(input, work.at + 1);
   const trouble = obstacleTo(input, step) ?? lapseOf(input, step, run.turn);
   return trouble === null ? null : fail(input, step, trouble);
 }
@@ -90,20 +92,24 @@ function obstacleTo({ replica, work }: WorkInput, step: PlannedStep): string | n
 }
 
 /** Returns the reason why no result can be expected any more, or null. */
-function lapseOf(input: WorkInput, step: PlannedStep, { bootId }: RunTurn): string | null {
-  const { replica, work, elapsedMs } = input;
-  if (replica.nodes.get(step.node)?.bootId !== bootId)
-    return `${step.node} rebooted while ${step.text}`;
+function lapseOf(input: WorkInput, step: PlannedStep, turn: RunTurn): string | null {
+  const { work, elapsedMs } = input;
+  if (hasRebooted(input, turn)) return `${step.node} rebooted while ${step.text}`;
   const limitMs = ANSWER_MS_MAX + (work.helper === null ? 0 : step.timeoutMs);
   if (elapsedMs < limitMs) return null;
   return failureText(step, `no answer within ${Math.round(limitMs / 1000)} s`);
 }
 
-function failuresDuring(
-  { replica, work }: WorkInput,
-  { stopsCopy }: PlannedStep,
-): readonly Failure[] {
-  return stopsCopy ? copyFailures(replica, work.database) : [];
+function hasRebooted({ replica }: WorkInput, { node, bootId }: RunTurn): boolean {
+  return replica.nodes.get(node)?.bootId !== bootId;
+}
+
+/** The step's own copy is often broken, which is why it is stopped. It only has to stop cleanly. */
+function failuresDuring({ replica, work }: WorkInput, step: PlannedStep): readonly Failure[] {
+  if (!step.stopsCopy) return [];
+  return copyFailures(replica, work.database).filter(
+    ({ node, task }) => node !== step.node || task === "demote" || task === "stop",
+  );
 }
 
 function failureText({ node, text }: PlannedStep, cause: string): string {
