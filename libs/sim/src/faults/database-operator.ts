@@ -21,6 +21,7 @@ import type { Conduct } from "../world/database-helpers.ts";
 const DATABASE = "db";
 const LETTERS = "abcdefgh";
 const STEP_TIMEOUT_MS = 5_000;
+const MODEL_STEP_MS_MAX = 200;
 const CHECK_MS = 100;
 const CALLS_PER_CUT = 150;
 
@@ -28,6 +29,11 @@ interface Model {
   readonly site: ModelSite;
   /** The boot of each node that its model machine knows. */
   readonly boots: Map<NodeName, BootId>;
+  /**
+   * If true, the administrator only resumes the run, and its steps do not fail after that. Any
+   * other creation has too many steps to complete.
+   */
+  readonly isPursued: boolean;
 }
 
 export class DatabaseOperator {
@@ -42,11 +48,15 @@ export class DatabaseOperator {
     this.#world = world;
     this.#prng = prng;
     world.helpers.conduct = (node, order) => {
-      const conduct = this.#drawConduct(order.action);
       const model = this.#models.get(order.job);
+      const isSpared = model?.isPursued === true && node.engine!.replica.run!.resumes > 0;
+      const mayFail = (): boolean => this.#ending === null && !isSpared;
+      const conduct = this.#drawConduct(order.action, mayFail());
       if (model === undefined) return conduct;
-      const finish = (): HelperResult => this.#perform(model, { ...order, node: node.name });
-      return { ...conduct, finish };
+      const isCut = (): boolean => mayFail() && prng.below(CALLS_PER_CUT) === 0;
+      const finish = (): HelperResult => this.#perform(model, { ...order, node: node.name, isCut });
+      const isHung = conduct.durationMs > STEP_TIMEOUT_MS;
+      return { ...conduct, ...(!isHung && { durationMs: prng.below(MODEL_STEP_MS_MAX) }), finish };
     };
     this.#act();
     this.#check();
@@ -97,6 +107,8 @@ export class DatabaseOperator {
     const order = { kind: "control", run: run.id } as const;
     const isHalted = run.state === "halted";
     if (this.#ending !== null) return isHalted ? { ...order, control: this.#ending } : null;
+    if (this.#models.get(run.work?.job ?? "")?.isPursued)
+      return isHalted ? { ...order, control: "resume" } : null;
     const draw = this.#prng.below(isHalted ? 6 : 30);
     if (draw < 3) return { ...order, control: "abort", isForced: draw === 0 };
     return draw < 6 ? { ...order, control: "resume" } : null;
@@ -117,20 +129,19 @@ export class DatabaseOperator {
     const order = [...names.slice(first), ...names.slice(0, first)];
     const site = new ModelSite(order, origin, String(this.#models.size));
     const boots = new Map(names.map((name) => [name, nodes.get(name)!.bootId]));
-    this.#models.set(site.work.job, { site, boots });
+    this.#models.set(site.work.job, { site, boots, isPursued: this.#prng.below(2) === 0 });
     const hasten = (step: PlannedStep): PlannedStep => ({ ...step, timeoutMs: STEP_TIMEOUT_MS });
     return { ...site.work, steps: site.work.steps.map(hasten), undo: site.work.undo.map(hasten) };
   }
 
-  /** The model machines first catch up with the power cuts. Some steps end after a few calls. */
+  /** The model machines first catch up with the power cuts. */
   #perform({ site, boots }: Model, step: ModelStep): HelperResult {
     for (const [name, machine] of site.machines) {
       const { bootId } = this.#world.nodes.get(name)!;
       if (boots.get(name) !== bootId) machine.reboot();
       boots.set(name, bootId);
     }
-    const isCut = (): boolean => this.#ending === null && this.#prng.below(CALLS_PER_CUT) === 0;
-    const result = site.perform({ ...step, isCut });
+    const result = site.perform(step);
     return result.outcome === "ok"
       ? { outcome: "ok", detail: result.text, facts: result.facts }
       : { outcome: "failed", detail: result.text, facts: {} };
@@ -162,9 +173,9 @@ export class DatabaseOperator {
     return names[this.#prng.below(names.length)]!;
   }
 
-  #drawConduct(action: string): Conduct {
+  #drawConduct(action: string, mayFail: boolean): Conduct {
     const prng = this.#prng;
-    const draw = this.#ending === null ? prng.below(20) : Infinity;
+    const draw = mayFail ? prng.below(20) : Infinity;
     const outcome = draw < 2 ? "failed" : "ok";
     const usualMs = prng.below(prng.below(3) === 0 ? 4_000 : 400);
     return {
