@@ -465,6 +465,9 @@ const SYSTEM = [
   machines("database-cuts", "a power cut of each node in each step of `database create`", 1500, [
     "systemd/database-cuts/*",
   ]),
+  machines("read-address", "PostgreSQL's read address in ten quiet minutes", 750, [
+    "systemd/database-steps/read-address",
+  ]),
   machines("database-upgrade", "both databases of the last release are upgraded", 600, [
     "systemd/database-steps/upgrade",
   ]),

@@ -1,4 +1,5 @@
 /** Runs the steps of the manual's database recipes on the machines of a cluster. */
+import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { SystemdMachine } from "../systemd/machines/machine.ts";
@@ -33,6 +34,15 @@ export async function followSection(
       await Promise.all(some.map((machine) => machine.must(step.command)));
     } else throw new Error(`steps of kind ${step.kind} are not supported on this page`);
   }
+}
+
+/** Returns a section of the databases' recipes, as the manual of that commit has it. */
+export function recipeAt(commit: string, title: string): string {
+  const show = ["show", `${commit}:docs/recipes/databases.md`];
+  const page = execFileSync("git", show, { cwd: installation.root, encoding: "utf8" });
+  const section = page.split(/^(?=## )/m).find((one) => one.startsWith(`## ${title}\n`));
+  if (section === undefined) throw new Error(`the manual of ${commit} has no section ${title}`);
+  return section;
 }
 
 function write(path: string, text: string): void {

@@ -2,6 +2,11 @@
 import type { ReplicatedServer } from "./failover.ts";
 
 export interface SqlServer extends Omit<ReplicatedServer, "scores" | "lag"> {
+  readonly name: "PostgreSQL" | "MariaDB";
+  /** A command for one node, which sets the server up instead of the manual's section. */
+  readonly create?: string;
+  /** On the client, prints all rows as the read address serves them. */
+  readonly readAtReadAddress?: string;
   readonly port: number;
   /** On the primary, prints the number of replicas that can acknowledge a commit. */
   readonly countReplicas: string;
@@ -16,12 +21,17 @@ export interface SqlServer extends Omit<ReplicatedServer, "scores" | "lag"> {
 
 // Debian's wrapper in /usr/bin costs more CPU time than the query
 const PSQL = "/usr/lib/postgresql/*/bin/psql -qAt";
-const REMOTE_PSQL = `PGPASSWORD=secret PGCONNECT_TIMEOUT=1 ${PSQL} -h 10.77.0.100 -U app`;
+const APP_PSQL = `env PGPASSWORD=secret PGCONNECT_TIMEOUT=1 ${PSQL} -U app`;
+const REMOTE_PSQL = `${APP_PSQL} -h 10.77.0.100`;
+const READ_ADDRESS = "10.77.0.101";
+export const READER_PSQL: string = `${APP_PSQL} -h ${READ_ADDRESS}`;
 export const LOCAL_PSQL: string = `env -C / runuser -u postgres -- ${PSQL} -d app`;
-const POSTMASTER = "$(head -n 1 /var/lib/postgresql/*/main/postmaster.pid)";
+const POSTMASTER = "$(head -n 1 /run/postgresql/.s.PGSQL.5432.lock)";
 const REPLAYER = `$(pgrep --parent "${POSTMASTER}" --full startup)`;
 
+/** Set up by hand. */
 export const POSTGRESQL: SqlServer = {
+  name: "PostgreSQL",
   section: "PostgreSQL by hand",
   primitive: "postgresql",
   clone: "postgresql-ha",
@@ -47,9 +57,22 @@ export const POSTGRESQL: SqlServer = {
   writeBallast: `${LOCAL_PSQL} -c "select pg_logical_emit_message(true, '', repeat('x', 4000000))"`,
 };
 
+export const CREATE_POSTGRESQL =
+  "echo secret | quorate database create app --address 10.77.0.100/24 --password-stdin";
+
+/** Set up by `quorate database create`. */
+export const CREATED_POSTGRESQL: SqlServer = {
+  ...POSTGRESQL,
+  primitive: "app",
+  clone: "app-ha",
+  create: `${CREATE_POSTGRESQL} --read-address ${READ_ADDRESS}`,
+  readAtReadAddress: `timeout 5 ${READER_PSQL} -c "table numbers"`,
+};
+
 const REMOTE_MARIADB = "mariadb -h 10.77.0.100 --skip-ssl --connect-timeout=1 -N -u app -psecret";
 
 export const MARIADB: SqlServer = {
+  name: "MariaDB",
   section: "MariaDB",
   primitive: "mariadb",
   clone: "mariadb-ha",

@@ -1,5 +1,7 @@
 /** The shell commands of an administrator who works on a server. */
+import { AS_POSTGRES } from "../../databases/created-database.ts";
 import { LOCAL_PSQL } from "../../databases/sql-servers.ts";
+import type { SystemdMachine } from "../machines/machine.ts";
 import type { Database } from "./site.ts";
 
 export interface ManualActs {
@@ -13,20 +15,22 @@ export interface ManualActs {
   readonly checkpoint: string;
   /** Fails unless the server then refuses a connection. */
   useAllConnections(seconds: number): string;
-  /** The file with the settings of all servers. */
-  readonly sharedFile: string;
   readonly showMaxConnections: string;
-  /** Leaves the data directory as the server's package creates it. */
-  readonly reinstall: string;
   /** A pattern for the data from before a fresh copy. */
   readonly keptData: string;
   /** Begins to use a replication slot, or creates a scheduled event. */
   readonly useFeature: string;
 }
 
-const AS_POSTGRES = "env -C / runuser -u postgres --";
-const PG_PROGRAMS = "/usr/lib/postgresql/*/bin";
-const PG_DATA = "$(echo /var/lib/postgresql/*/main)";
+export const PG_PROGRAMS = "/usr/lib/postgresql/*/bin";
+export const PG_DATA = "$(echo /var/lib/postgresql/*/app)";
+export const PG_CONFIG = "$(echo /etc/postgresql/*/app)";
+
+/** The file with the settings of all servers. */
+export const MARIADB_SHARED_FILE = "/etc/mysql/mariadb.conf.d/60-cluster.cnf";
+/** Leaves the data directory as the server's package creates it. */
+export const REINSTALL_MARIADB = `find /var/lib/mysql -mindepth 1 -delete
+  mariadb-install-db --user=mysql --skip-test-db --skip-log-bin`;
 
 const POSTGRESQL: ManualActs = {
   endWrites: `${AS_POSTGRES} ${PG_PROGRAMS}/pg_ctl -D ${PG_DATA} stop`,
@@ -44,11 +48,9 @@ END
     : >/tmp/refused
     for session in $(seq 100); do hold; done
     while [ $(date +%s) -lt $end ]; do hold; sleep 0.2; done; wait; grep -q 'too many' /tmp/refused`,
-  sharedFile: "$(echo /etc/postgresql/*/main/conf.d/cluster.conf)",
   showMaxConnections: `${LOCAL_PSQL} -c "show max_connections"`,
-  reinstall: `data=${PG_DATA}; rm -r $data && ${AS_POSTGRES} ${PG_PROGRAMS}/initdb -N $data`,
-  keptData: "/var/lib/postgresql/*/main.lost-*",
-  useFeature: `echo primary_slot_name=$(hostname) >>$(echo /etc/postgresql/*/main/conf.d/local.conf)
+  keptData: "/var/lib/postgresql/*/app.lost-*",
+  useFeature: `echo primary_slot_name=$(hostname) >>${PG_CONFIG}/conf.d/local.conf
     ${LOCAL_PSQL} -c "select pg_reload_conf()"`,
 };
 
@@ -65,15 +67,25 @@ const MARIADB: ManualActs = {
       mariadb -e "do sleep($end - unix_timestamp())" 2>>/tmp/refused & sleep 0.1
     done
     wait; mariadb -e "set global max_connections = $limit" && grep -q 'Too many' /tmp/refused`,
-  sharedFile: "/etc/mysql/mariadb.conf.d/60-cluster.cnf",
   showMaxConnections: `mariadb -Ne "select @@max_connections"`,
-  reinstall: `find /var/lib/mysql -mindepth 1 -delete
-    mariadb-install-db --user=mysql --skip-test-db --skip-log-bin`,
   keptData: "/var/lib/mysql/quorate-lost-*",
   useFeature: `mariadb -e "create event if not exists app.tick on schedule every 2 second
     do insert into app.ballast values (0)"`,
 };
 
 export function actsOf({ server }: Database): ManualActs {
-  return server.section === "PostgreSQL" ? POSTGRESQL : MARIADB;
+  return server.name === "PostgreSQL" ? POSTGRESQL : MARIADB;
+}
+
+/** Returns a function that lists the data which the machine has set aside since this call. */
+export async function watchKeptData(
+  database: Database,
+  machine: SystemdMachine,
+): Promise<() => Promise<readonly string[]>> {
+  const list = async (): Promise<readonly string[]> => {
+    const paths = await machine.must(`shopt -s nullglob; echo ${actsOf(database).keptData}`);
+    return paths.match(/\S+/g) ?? [];
+  };
+  const before = await list();
+  return async () => (await list()).filter((path) => !before.includes(path));
 }

@@ -4,10 +4,10 @@ import { expect } from "vitest";
 import { followSection } from "../../databases/guide.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 import { awaitEvent, awaitFencing, cutPower, restorePower } from "./faults.ts";
-import { actsOf } from "./manual-acts.ts";
+import { MARIADB_SHARED_FILE, REINSTALL_MARIADB, actsOf, watchKeptData } from "./manual-acts.ts";
 import { awaitCommits, expectNoLoss } from "./rows.ts";
 import { ELECTION_MS, type Scene, allowPromotion, switchOver } from "./scene.ts";
-import { QUERY_MS, awaitReplication, instancesOf, waitFor } from "./site.ts";
+import { QUERY_MS, awaitReplication, awaitStop, waitFor } from "./site.ts";
 
 /** Over a monitor interval. */
 const FULL_S = 20;
@@ -69,16 +69,18 @@ export const MANUAL_STEPS: Readonly<Record<ManualStep, (scene: Scene) => Promise
   "replaced-node": async (scene) => {
     const { replica } = scene;
     await stopOn(scene, replica);
-    await replica.must(actsOf(scene).reinstall);
-    await doJob(scene, `A new ${scene.server.section} node`);
+    await replica.must(REINSTALL_MARIADB);
+    await doJob(scene, "A new MariaDB node");
     await replica.must(`quorate node online ${replica.name}`);
   },
   "fresh-copy": async (scene) => {
-    const count = async (): Promise<number> =>
-      Number(await scene.replica.must(`ls -d ${actsOf(scene).keptData} 2>/dev/null | wc -l`));
-    const before = await count();
-    await doJob(scene, `A fresh copy of a ${scene.server.section} replica`);
-    await waitFor(scene, "the previous data to be kept", async () => (await count()) > before);
+    const newlyKept = await watchKeptData(scene, scene.replica);
+    await doJob(scene, "A fresh copy of a MariaDB replica");
+    await waitFor(
+      scene,
+      "the previous data to be kept",
+      async () => (await newlyKept()).length > 0,
+    );
   },
   slots: async (scene) => {
     for (const machine of scene.cluster.machines.values())
@@ -125,16 +127,14 @@ async function stopReplicas(scene: Scene): Promise<void> {
   for (const { name } of [replica, otherReplica]) await primary.must(`quorate node online ${name}`);
 }
 
-async function stopOn(scene: Scene, { name }: SystemdMachine): Promise<void> {
-  await scene.primary.must(`quorate node standby ${name}`);
-  await waitFor(scene, `the server of ${name} to stop`, async () =>
-    (await instancesOf(scene)).every(({ nodes }) => nodes[0] !== name),
-  );
+async function stopOn(scene: Scene, machine: SystemdMachine): Promise<void> {
+  await scene.primary.must(`quorate node standby ${machine.name}`);
+  await awaitStop(scene, machine);
 }
 
 async function changeParameter(scene: Scene, setting: string): Promise<void> {
-  const { sharedFile } = actsOf(scene);
-  await scene.primary.must(`echo ${setting} >>${sharedFile} && quorate file push ${sharedFile}`);
+  const file = MARIADB_SHARED_FILE;
+  await scene.primary.must(`echo ${setting} >>${file} && quorate file push ${file}`);
   await doJob(scene, "A parameter that needs a restart");
 }
 

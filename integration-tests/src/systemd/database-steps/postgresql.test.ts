@@ -1,4 +1,16 @@
-import { POSTGRESQL } from "../../databases/sql-servers.ts";
+import { CREATED_POSTGRESQL } from "../../databases/sql-servers.ts";
 import { testSteps } from "./run-steps.ts";
 
-testSteps(POSTGRESQL, ["rebalancing", "slots"]);
+testSteps(CREATED_POSTGRESQL, {
+  extra: [
+    "rebalancing",
+    "slots",
+    "set-restart",
+    "recopy",
+    "add-node",
+    "remove-node",
+    "restore",
+    "full-disk",
+    "rewind-power",
+  ],
+});

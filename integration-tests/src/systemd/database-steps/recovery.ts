@@ -1,6 +1,6 @@
 /** Checks the rows, the replication and the verdicts after each step. */
 import type { SystemdMachine } from "../machines/machine.ts";
-import { awaitCommits, awaitSameRows, expectNoLoss } from "./rows.ts";
+import { awaitCommits, awaitSameRows, expectNoLoss, expectReadable } from "./rows.ts";
 import { type BusyDatabase, awaitReplication, waitFor } from "./site.ts";
 
 const DATABASE_CONDITIONS = /^(replication|promotion-unproven|copy-diverged|unused-slot)/;
@@ -11,9 +11,11 @@ export async function expectRecovery(database: BusyDatabase): Promise<SystemdMac
   // A loss often breaks the replication too, and should not be reported as a timeout
   await expectNoLoss(database);
   await awaitReplication(database);
+  const rows = database.writer.written();
   const primary = await expectNoLoss(database);
   for (const replica of replicasOf(database, primary))
     await awaitSameRows(database, { primary, replica });
+  await expectReadable(database, rows);
   await expectNoAlarm(database, primary);
   return primary;
 }

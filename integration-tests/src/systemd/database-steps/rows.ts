@@ -1,4 +1,5 @@
 /** Compares the rows that the client had acknowledged with the rows of each copy. */
+import type { WrittenRow } from "../../databases/client-machine.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 import { type BusyDatabase, QUERY_MS, findPrimary, waitFor } from "./site.ts";
 
@@ -48,7 +49,21 @@ export async function awaitSameRows(
   });
 }
 
-async function rowsOf(
+/** Waits for an answer at the read address, if there is one. The first must have these rows. */
+export async function expectReadable(
+  database: BusyDatabase,
+  rows: readonly WrittenRow[],
+): Promise<void> {
+  const { readAtReadAddress: read } = database.server;
+  if (read === undefined) return;
+  const answer = await waitFor(database, "the read address", () => database.workstation.must(read));
+  const served = new Set(answer.split("\n"));
+  const missing = rows.map(({ row }) => row).filter((row) => !served.has(row));
+  if (missing.length > 0)
+    throw new Error(`the read address lacks ${missing.length} rows: ${missing.join(" ")}`);
+}
+
+export async function rowsOf(
   { server }: BusyDatabase,
   machine: SystemdMachine,
 ): Promise<ReadonlySet<string>> {

@@ -10,31 +10,33 @@ import type { SqlServer } from "../../databases/sql-servers.ts";
 import { measured } from "../../testbed/test-cluster.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { shuffled } from "../year/plan.ts";
-import { type Step, type StepKind, drawSteps, formatStep, parseSteps } from "./plan.ts";
+import { type Plan, type Step, drawSteps, formatStep, parseSteps } from "./plan.ts";
 import { expectRecovery, replicasOf } from "./recovery.ts";
-import { type BusyDatabase, QUERY_MS, report, setUpDatabase } from "./site.ts";
+import { type BusyDatabase, DISK_MB, QUERY_MS, report, setUpDatabase } from "./site.ts";
 import { STEPS } from "./steps.ts";
 
 const SEED = Number(process.env["QUORATE_TEST_SEED"] ?? 1);
 const CHOSEN_STEPS = process.env["QUORATE_TEST_STEPS"];
 const DEPLOY_DIR = process.env["QUORATE_TEST_DEPLOY"];
-/** Has room for the previous data that each rejoin keeps. */
-const DISK_MB = 4_096;
-const CLUSTER_STATE = `quorate status; quorate health; quorate events | tail -n 40
+const CLUSTER_STATE = `quorate status; quorate health; quorate database status
+  quorate events | tail -n 40
   quorate crm cibadmin --query | grep -E '<node|SYNC_STATE|promotion-wait|master-'`;
 const NODE_LOGS = `journalctl --no-pager -o short-precise -n 60 -u quorate-executor -u 'rejoin-*'
-  tail -n 30 /var/log/{mysql,postgresql}/*.{log,err} /var/lib/mysql/*.err`;
+  tail -n 30 /var/log/{mysql,postgresql}/*.{log,err} /var/lib/mysql/*.err
+  tail -n 30 /var/lib/quorate/database-step.log; du -sm /var/lib/postgresql/*/*`;
 
-/** `extra` has two steps beside those that all servers share. */
-export function testSteps(server: SqlServer, extra: readonly StepKind[]): void {
-  const steps = CHOSEN_STEPS ? parseSteps(CHOSEN_STEPS) : drawSteps(SEED, extra);
+export function testSteps(server: SqlServer, plan: Plan): void {
+  const steps = CHOSEN_STEPS ? parseSteps(CHOSEN_STEPS) : drawSteps(SEED, plan);
   const title = CHOSEN_STEPS ? "the chosen steps" : `the steps of seed ${SEED}`;
   let site: Site;
 
-  describe.runIf(HAS_MACHINES)(`the ${server.section} recipe`, { timeout: 3 * LIMIT_MS }, () => {
+  describe.runIf(HAS_MACHINES)(`the ${server.name} recipe`, { timeout: 3 * LIMIT_MS }, () => {
     beforeAll(async () => {
       report(`QUORATE_TEST_STEPS=${steps.map(formatStep).join()}`);
-      site = await startSite({ diskMb: DISK_MB });
+      // A node whose own store is on the full disk would be fenced, which other tests cover
+      const dataDisks = steps.some(({ kind }) => kind === "full-disk");
+      const hardware = { diskMb: DISK_MB, dataDisks };
+      site = await startSite(hardware);
     }, LIMIT_MS);
     afterAll(() => site?.close());
 

@@ -43,3 +43,11 @@ export async function switchOver(scene: Scene): Promise<void> {
   await replica.must(`quorate resource move ${server.clone} ${replica.name}`);
   expect((await awaitReplication(scene)).name).toBe(replica.name);
 }
+
+/** Runs a subcommand of `quorate database`, and returns its output. */
+export async function runCommand(machine: SystemdMachine, words: string): Promise<string> {
+  report(`  ${machine.name}# quorate database ${words}`);
+  const output = await machine.must(`quorate database ${words}`);
+  for (const line of output.trimEnd().split("\n")) report(`    ${line}`);
+  return output;
+}

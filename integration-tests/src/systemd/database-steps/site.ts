@@ -2,7 +2,7 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import type { ResourceStatus } from "@quorate/wire";
-import type { Writer } from "../../databases/client-machine.ts";
+import type { Workstation, Writer } from "../../databases/client-machine.ts";
 import type { Site } from "../../databases/database-cluster.ts";
 import { followSection } from "../../databases/guide.ts";
 import type { SqlServer } from "../../databases/sql-servers.ts";
@@ -16,17 +16,26 @@ export interface Database {
 }
 
 export interface BusyDatabase extends Database {
-  readonly writer: Writer;
+  readonly workstation: Workstation;
+  /** It does not list the rows in `givenUp`. */
+  readonly writer: Pick<Writer, "written">;
+  /** The acknowledged rows that a restore to an earlier time has dropped on purpose. */
+  readonly givenUp: Set<string>;
 }
 
+/** Has room for the previous data and WAL that each rejoin keeps. */
+export const DISK_MB = 6_144;
 export const QUERY_MS = 20_000;
 const WAIT_MS = 150_000;
 const POLL_MS = 500;
 /** From the next boot on, a cold start waits 15 s instead of 60 s for a missing node. */
-const SHORTEN_COLD_START =
+export const SHORTEN_COLD_START =
   "echo 'policyEngine: { initialDeadTimeMs: 15000 }' >>/etc/quorate/quorate.yaml";
 
-/** Follows the manual, or `recipe`. `deployDir` replaces the installed agents and recipes first. */
+/**
+ * Runs the server's command, or follows the manual or `recipe`. `deployDir` replaces the installed
+ * agents and recipes first.
+ */
 export async function setUpDatabase(
   { cluster, workstation }: Site,
   server: SqlServer,
@@ -38,11 +47,16 @@ export async function setUpDatabase(
     if (deployDir !== undefined) await replaceAgents(machine, deployDir);
   }
   await cluster.machine("node1").must("quorate configure rsc_defaults resource-stickiness=100");
-  await followSection(server.section, cluster.machines, { edit: (text) => recipe ?? text });
+  if (server.create === undefined)
+    await followSection(server.section, cluster.machines, { edit: (text) => recipe ?? text });
+  else await cluster.machine("node1").must(server.create);
   const primary = await awaitReplication(database);
   if (server.createUser !== undefined) await primary.must(server.createUser, QUERY_MS);
   await waitFor(database, "the table", () => primary.must(server.client.prepare, QUERY_MS));
-  return { ...database, writer: workstation.startWriter(`sleep 0.2; ${server.client.write}`) };
+  const writer = workstation.startWriter(`sleep 0.2; ${server.client.write}`);
+  const givenUp = new Set<string>();
+  const written = () => writer.written().filter(({ row }) => !givenUp.has(row));
+  return { ...database, workstation, writer: { written }, givenUp };
 }
 
 async function replaceAgents(machine: SystemdMachine, deployDir: string): Promise<void> {
@@ -100,6 +114,12 @@ export function awaitReplication(database: Database): Promise<SystemdMachine> {
     if (behind !== undefined) throw new Error(`a copy is not current: ${JSON.stringify(behind)}`);
     return primary;
   });
+}
+
+export async function awaitStop(database: Database, { name }: SystemdMachine): Promise<void> {
+  await waitFor(database, `the server of ${name} to stop`, async () =>
+    (await instancesOf(database)).every(({ nodes }) => nodes[0] !== name),
+  );
 }
 
 /** A move is refused until a monitor has given the replica a promotion score. */

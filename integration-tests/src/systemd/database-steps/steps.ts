@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import type { SystemdMachine } from "../machines/machine.ts";
 import { untilRun } from "../rolling/observe-run.ts";
+import { COMMAND_STEPS } from "./command-steps.ts";
 import {
   awaitBacklog,
   awaitFencing,
@@ -17,11 +18,20 @@ import {
   resumeApply,
   unblockReplication,
 } from "./faults.ts";
+import { fillPrimaryDisk } from "./full-disk.ts";
+import { interruptRewind } from "./interrupted-rewind.ts";
 import { MANUAL_STEPS } from "./manual-steps.ts";
 import type { StepKind } from "./plan.ts";
 import { awaitCommits, expectNoLoss } from "./rows.ts";
 import { ELECTION_MS, type Scene, allowPromotion, switchOver } from "./scene.ts";
-import { awaitPromotable, awaitReplication, instancesOf, report, waitFor } from "./site.ts";
+import {
+  awaitPromotable,
+  awaitReplication,
+  awaitStop,
+  instancesOf,
+  report,
+  waitFor,
+} from "./site.ts";
 
 const SHORT_DELAY_MS = 8_000;
 const INTO_PROMOTION_MS_MAX = 500;
@@ -55,7 +65,10 @@ export const STEPS: Readonly<Record<StepKind, (scene: Scene) => Promise<unknown>
     expect(await untilRun(cluster)).toMatchObject({ state: "completed", reason: "" });
   },
   rebalancing: rebalance,
+  "full-disk": fillPrimaryDisk,
+  "rewind-power": interruptRewind,
   ...MANUAL_STEPS,
+  ...COMMAND_STEPS,
 };
 
 async function loseNode(scene: Scene, machine: SystemdMachine): Promise<void> {
@@ -168,9 +181,7 @@ async function leaveStaleReplicaAlone(scene: Scene): Promise<void> {
   await blockReplication(scene, replica);
   await awaitBacklog(scene, [replica]);
   await replica.must(`quorate node standby ${otherReplica.name}`);
-  await waitFor(scene, `the server of ${otherReplica.name} to stop`, async () =>
-    (await instancesOf(scene)).every(({ nodes }) => nodes[0] !== otherReplica.name),
-  );
+  await awaitStop(scene, otherReplica);
   await awaitFencing(scene, primary);
   await unblockReplication(replica);
   await allowPromotion(scene, ELECTION_MS);

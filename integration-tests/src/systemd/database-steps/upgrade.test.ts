@@ -1,9 +1,8 @@
 /** Upgrades a database cluster of the last release node by node, while a client commits. */
-import { execFileSync } from "node:child_process";
-import { installation } from "@quorate/fixtures/installation";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { makeWorkstation } from "../../databases/client-machine.ts";
 import { FENCING } from "../../databases/database-cluster.ts";
+import { recipeAt } from "../../databases/guide.ts";
 import { MARIADB, POSTGRESQL } from "../../databases/sql-servers.ts";
 import { INSTALL, LIMIT_MS, canInstall, installRelease } from "../bus/old-cluster.ts";
 import { LAST_RELEASE } from "../bus/old-package.ts";
@@ -21,34 +20,32 @@ describe.runIf(canInstall(LAST_RELEASE))(
   "a cluster of the last release",
   { timeout: LIMIT_MS },
   () => {
-    test.each([POSTGRESQL, MARIADB])(
-      "with $section is upgraded, and fails over",
-      async (server) => {
-        const site = await startOldSite();
-        try {
-          const database = await setUpDatabase(site, server, { recipe: oldRecipe(server.section) });
-          const primary = await expectRecovery(database);
-          const after = site.cluster.events.mark();
-          for (const machine of site.cluster.machines.values()) {
-            report(`upgrade of ${machine.name}`);
-            await machine.must(`${INSTALL} ./quorate_*.deb && quorate upgrade restart`, LIMIT_MS);
-            expect((await expectRecovery(database)).name).toBe(primary.name);
-          }
-          await primary.must("quorate upgrade finish");
-          const types = site.cluster.events.find({ after }).map(({ type }) => type);
-          expect(types.filter((type) => /^resource\.(?:failed|stopped)/.test(type))).toEqual([]);
-          await awaitFencing(database, primary);
-          await expectNoLoss(database);
-          await awaitCommits(database);
-          await restorePower(primary);
-          await expectRecovery(database);
-          report(`all copies have all ${database.writer.written().length} rows`);
-        } catch (error) {
-          await printLogs(site);
-          throw error;
+    test.each([POSTGRESQL, MARIADB])("with $name is upgraded, and fails over", async (server) => {
+      const site = await startOldSite();
+      try {
+        const recipe = recipeAt(LAST_RELEASE, server.name);
+        const database = await setUpDatabase(site, server, { recipe });
+        const primary = await expectRecovery(database);
+        const after = site.cluster.events.mark();
+        for (const machine of site.cluster.machines.values()) {
+          report(`upgrade of ${machine.name}`);
+          await machine.must(`${INSTALL} ./quorate_*.deb && quorate upgrade restart`, LIMIT_MS);
+          expect((await expectRecovery(database)).name).toBe(primary.name);
         }
-      },
-    );
+        await primary.must("quorate upgrade finish");
+        const types = site.cluster.events.find({ after }).map(({ type }) => type);
+        expect(types.filter((type) => /^resource\.(?:failed|stopped)/.test(type))).toEqual([]);
+        await awaitFencing(database, primary);
+        await expectNoLoss(database);
+        await awaitCommits(database);
+        await restorePower(primary);
+        await expectRecovery(database);
+        report(`all copies have all ${database.writer.written().length} rows`);
+      } catch (error) {
+        await printLogs(site);
+        throw error;
+      }
+    });
   },
 );
 
@@ -77,10 +74,4 @@ async function startOldSite() {
   await machines[0].must(`echo '${FENCING}' | quorate configure load update -`);
   await cluster.settled();
   return { cluster, workstation, close };
-}
-
-function oldRecipe(title) {
-  const show = ["show", `${LAST_RELEASE}:docs/recipes/databases.md`];
-  const page = execFileSync("git", show, { cwd: installation.root, encoding: "utf8" });
-  return page.split(/^(?=## )/m).find((one) => one.startsWith(`## ${title}\n`));
 }
