@@ -66,7 +66,7 @@ function installPackage(runDir: string, commit: string | null): NodeJS.ProcessEn
 }
 
 /** Returns the path of the commit's npm package. The first call builds it, and needs the registry. */
-function packageOf(commit: string, runDir: string): string {
+export function packageOf(commit: string, runDir: string): string {
   const cached = cacheOf(commit);
   if (!existsSync(cached)) {
     const [source, unfinished] = [join(runDir, commit), `${cached}.new`];
@@ -80,6 +80,6 @@ function packageOf(commit: string, runDir: string): string {
   return join(cached, readdirSync(cached).find((name) => name.endsWith(".tgz")) ?? "");
 }
 
-function cacheOf(commit: string): string {
+export function cacheOf(commit: string): string {
   return join(installation.cacheDir, "packages", commit);
 }

@@ -16,6 +16,8 @@ export interface Database {
   readonly rack: SystemdMachines;
   /** Where the client can find the primary. */
   readonly addresses: readonly string[];
+  /** False if a crashed primary is always copied in full. */
+  readonly rewinds: boolean;
   /** Returns the versions and timeouts that the running cluster reports. */
   settings(): Promise<string>;
   /** Returns null until the manager is idle and ready for a failover. */

@@ -12,15 +12,17 @@ import { launch } from "../launcher.ts";
 import { HARDWARE, saveJson, say } from "../output.ts";
 import { seconds } from "../table.ts";
 import { buildImages } from "./images.ts";
-import { readOptions } from "./options.ts";
+import { SHORTEST_TIMEOUTS, readOptions } from "./options.ts";
 import type { Outcome, Results, Sample, System } from "./samples.ts";
 import { isValid, renderResults } from "./table.ts";
 import type { ClusterOptions, Trial, Trials } from "./trials.ts";
 
 const PROGRAM = join(import.meta.dirname, "trials.ts");
 
-const { cases, systems, runs, patroniTimeouts, showsTimeline, output } = readOptions();
-const results: Results = { machine: HARDWARE, settings: {}, samples: [], errors: [] };
+const options = readOptions();
+const { cases, commits, runs, dataMb, showsTimeline, output } = options;
+const systems = [...options.systems, ...commits];
+const results: Results = { machine: HARDWARE, dataMb, settings: {}, samples: [], errors: [] };
 const clusters = new Map<System, PrivateProcess<Trials>>();
 const save = (): void => saveJson(output, results);
 orUsage(save);
@@ -40,15 +42,23 @@ async function startClusters(runDir: string): Promise<void> {
   // Patroni's configuration names the PostgreSQL of this release
   process.env["QUORATE_TEST_DEBIAN"] = DEBIAN_12.version;
   say("building and installing the package");
-  buildImages(runDir);
+  const ofCommits = new Map(commits.map((commit) => [commit, buildImages(runDir, commit)]));
+  const ofCheckout = buildImages(runDir);
   say("starting the clusters");
   const starts = systems.map(async (system) => {
-    const options: ClusterOptions = { system, patroniTimeouts };
-    clusters.set(system, startPrivateProcess(PROGRAM, options));
+    const cluster: ClusterOptions = { manager: managerOf(system), dataMb };
+    const env = ofCommits.get(system) ?? ofCheckout;
+    clusters.set(system, startPrivateProcess(PROGRAM, cluster, env));
     const settings = await call<string>(system, "settings");
     if (settings !== null) results.settings[system] = settings;
   });
   await Promise.all(starts);
+}
+
+function managerOf(system: System): ClusterOptions["manager"] {
+  if (system === "patroni") return { kind: "patroni", timeouts: options.patroniTimeouts };
+  if (system === "patroni-short") return { kind: "patroni", timeouts: SHORTEST_TIMEOUTS };
+  return { kind: "quorate", commit: system === "quorate" ? null : system };
 }
 
 /** The clusters recover together, but are measured in turn, because they share the CPU. */
@@ -78,11 +88,12 @@ async function call<T>(system: System, method: keyof Trials, trial?: Trial): Pro
 }
 
 function record(sample: Sample): void {
-  const { system, fault, outageMs, lostRows, timeline } = sample;
+  const { system, fault, outageMs, lostRows, rejoin, timeline } = sample;
   results.samples.push(sample);
   save();
+  const back = rejoin ? `, standby after ${seconds(rejoin.standbyMs)} s by ${rejoin.method}` : "";
   say(
-    `${system}, ${fault}: ${seconds(outageMs)} s, ${lostRows} rows lost`,
+    `${system}, ${fault}: ${seconds(outageMs)} s, ${lostRows} rows lost${back}`,
     showsTimeline ? timeline : [],
   );
 }

@@ -36,6 +36,7 @@ export async function startPatroni(timeouts: PatroniTimeouts): Promise<Database>
   return {
     rack,
     addresses: machines.map(({ address }) => address),
+    rewinds: true,
     async settings() {
       const versions = await first.must("dpkg-query --show patroni etcd-server");
       const config = Object.entries(await ask<object>(first, "config"));

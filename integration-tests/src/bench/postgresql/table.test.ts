@@ -8,7 +8,10 @@ function powerCut(system: System, outageMs: number, lostRows = 0): Sample {
 
 function render(samples: Sample[], errors: string[] = []): string {
   const settings = { quorate: "pause-tolerance=10s" };
-  return renderResults({ machine: "", settings, samples, errors }).replaceAll(/ +/g, " ");
+  return renderResults({ machine: "", dataMb: 100, settings, samples, errors }).replaceAll(
+    / +/g,
+    " ",
+  );
 }
 
 const PATRONI = [30_000, 18_000, 20_000].map((ms) => powerCut("patroni", ms));
@@ -35,4 +38,21 @@ test("a run with a failed trial meets no goal", () => {
 
 test("one system alone has no ratio", () => {
   expect(render([powerCut("quorate", 1_000)])).toContain("power cut - 1.00 - -");
+});
+
+test("the return of a crashed primary has rows of its own", () => {
+  const withRejoin = (system: System, standbyMs: number): Sample => ({
+    ...powerCut(system, 1_000),
+    rejoin: { standbyMs, bootMs: 500, method: "rewind" },
+  });
+  const text = render([withRejoin("patroni", 10_000), withRejoin("quorate", 6_000)]);
+  expect(text).toContain("standby again 10.00 6.00 0.60 0.5: MISSED");
+  expect(text).toContain("its boot 0.50 0.50 1.00 -");
+});
+
+test("each further system gets a table, with its own goal", () => {
+  const others = [powerCut("patroni-short", 4_000), powerCut("d37b3ed7", 2_000)];
+  const text = render([...PATRONI, ...others, powerCut("quorate", 3_000)]);
+  expect(text).toContain("Patroni, shortest Quorate ratio goal\npower cut 4.00 3.00 0.75 -");
+  expect(text).toContain("d37b3ed7 Quorate ratio goal\npower cut 2.00 3.00 1.50 1.1: MISSED");
 });

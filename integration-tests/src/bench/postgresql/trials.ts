@@ -9,17 +9,23 @@ import { type Database, type Roles, sql } from "./database.ts";
 import { type Gap, outageGaps } from "./outage.ts";
 import { type PatroniTimeouts, startPatroni } from "./patroni.ts";
 import { startQuorate } from "./quorate.ts";
-import type { Case, Outcome, System } from "./samples.ts";
+import { CREATE_UNSENT_TABLE, measureRejoin, preparePowerCut } from "./rejoin.ts";
+import type { Case, Outcome } from "./samples.ts";
 
 const CREATE_TABLE = "\\connect app\nset role app; create table numbers (number int);";
+/** With this padding, eight rows fill a page of 8 KiB. */
+const FILLER_BYTES = 960;
+const FILLER_ROWS_PER_MB = 1_024;
 const IS_REPLICATED = `select count(*) = 2 and bool_or(sync_state in ('sync', 'quorum'))
   and current_setting('synchronous_commit') = 'on'
   from pg_stat_replication where state = 'streaming'`;
 const KILL = "read pid < /run/postgresql/.s.PGSQL.5432.lock && kill -KILL $pid";
 
 export interface ClusterOptions {
-  readonly system: System;
-  readonly patroniTimeouts: PatroniTimeouts;
+  readonly manager:
+    | { readonly kind: "patroni"; readonly timeouts: PatroniTimeouts }
+    | { readonly kind: "quorate"; readonly commit: string | null };
+  readonly dataMb: number;
 }
 
 export interface Trial {
@@ -36,11 +42,14 @@ export interface Trials {
 }
 
 /** Boots the machines, and starts the database and its client. They run until the process exits. */
-async function startTrials({ system, patroniTimeouts }: ClusterOptions): Promise<Trials> {
-  const database = await (system === "patroni" ? startPatroni(patroniTimeouts) : startQuorate());
+async function startTrials({ manager, dataMb }: ClusterOptions): Promise<Trials> {
+  const database = await (manager.kind === "patroni"
+    ? startPatroni(manager.timeouts)
+    : startQuorate(manager.commit));
   const { rack } = database;
   const firstPrimary = rack.machine((await settle(database)).primary);
-  await sql(firstPrimary, CREATE_TABLE);
+  await sql(firstPrimary, [CREATE_UNSENT_TABLE, CREATE_TABLE].join("\n"));
+  await sql(firstPrimary, fill(dataMb));
   const version = await sql(firstPrimary, "show server_version");
   const client = startClient(rack.dir, database.addresses);
   const { commits } = client;
@@ -59,6 +68,7 @@ async function startTrials({ system, patroniTimeouts }: ClusterOptions): Promise
 
     async measure({ fault, phase }) {
       const roles = await settle(database);
+      const inject = await prepareFault(database, { fault, roles });
       await sleep(await database.delayMs(roles.primary, phase));
       const count = commits.length;
       await until("a commit before the fault", () => commits.length > count, {
@@ -67,20 +77,33 @@ async function startTrials({ system, patroniTimeouts }: ClusterOptions): Promise
       });
       const faultMs = Date.now();
       let gaps: readonly Gap[] = [];
-      await inject(database, { fault, roles }, async () => {
+      await inject(async () => {
         gaps = await until("commits to resume", () => outageGaps(commits.slice(count)), WAIT);
       });
+      const rejoin =
+        fault === "power-cut"
+          ? await measureRejoin(database, { node: roles.primary, phase })
+          : null;
       const acknowledgedRows = commits.length - checkedRows;
       checkedRows = commits.length;
       const newlyLost = (await client.missingRows()).filter((row) => !lost.has(row));
       for (const row of newlyLost) lost.add(row);
-      const timeline = [...(await database.timeline(faultMs)), ...gaps.flatMap(clientEntries)]
+      const own = [...gaps.flatMap(clientEntries), ...(rejoin?.entries ?? [])];
+      const timeline = [...(await database.timeline(faultMs)), ...own]
         .map(({ atMs, text }) => ({ atMs: Math.round(atMs - faultMs), text }))
         .toSorted((a, b) => a.atMs - b.atMs);
       const outageMs = gaps.reduce((sum, { fromMs, toMs }) => sum + Math.round(toMs - fromMs), 0);
-      return { outageMs, acknowledgedRows, lostRows: newlyLost.length, timeline };
+      const outcome = { outageMs, acknowledgedRows, lostRows: newlyLost.length, timeline };
+      return rejoin === null ? outcome : { ...outcome, rejoin: rejoin.rejoin };
     },
   };
+}
+
+/** The checkpoint keeps this WAL out of the first crash recovery. */
+function fill(dataMb: number): string {
+  return `create table filler as select number, repeat('x', ${FILLER_BYTES}) as padding
+    from generate_series(1, ${dataMb * FILLER_ROWS_PER_MB}) number;
+    vacuum (freeze, analyze) filler; checkpoint;`;
 }
 
 function settle(database: Database): Promise<Roles> {
@@ -92,22 +115,24 @@ function settle(database: Database): Promise<Roles> {
   return until("a synchronous primary with two standbys", check, WAIT);
 }
 
-async function inject(
+/** Returns a function that injects the fault, and calls `observe` while the fault lasts. */
+async function prepareFault(
   database: Database,
   { fault, roles }: { fault: Case; roles: Roles },
-  observe: () => Promise<void>,
-): Promise<void> {
+): Promise<(observe: () => Promise<void>) => Promise<void>> {
   const machine = database.rack.machine(roles.primary);
   const target = { machine, outlet: machine, peers: [] };
   switch (fault) {
     case "kill":
-      return machine.must(KILL).then(observe);
+      return (observe) => machine.must(KILL).then(observe);
     case "switchover":
-      return database.switchOver(roles).then(observe);
-    case "power-cut":
-      return duringFault("power-loss", target, observe);
+      return (observe) => database.switchOver(roles).then(observe);
+    case "power-cut": {
+      const cutPower = await preparePowerCut(machine);
+      return (observe) => cutPower().then(observe);
+    }
     case "hang":
-      return duringFault("frozen", target, observe);
+      return (observe) => duringFault("frozen", target, observe);
   }
 }
 
