@@ -26,21 +26,27 @@ export interface Situation {
 
 type Managed = NonNullable<Database["managed"]>;
 
-/** Restarts the standbys first, and then the primary, whose role moves once. */
-export function planRestart(situation: Situation, only: NodeName | null): Plan {
+/** Restarts the standbys first, and then the primary, whose role moves once. `only` may be empty. */
+export function planRestart(situation: Situation, only: readonly NodeName[]): Plan {
   const { nodes, copies } = situation;
   const primary = primaryOf(situation);
-  const reasons = [...requirePrimary(situation), ...requireCopy(situation, only)];
+  const reasons = [
+    ...requirePrimary(situation),
+    ...only.flatMap((one) => requireCopy(situation, one)),
+  ];
   for (const node of nodes)
     if (!copies.some((one) => one.node === node && one.role !== "stopped"))
       reasons.push(`the copy on ${node} is not running, so no other can be spared`);
   if (reasons.length > 0 || primary === undefined) return refused(reasons);
-  const order = only === null ? [...nodes.filter((node) => node !== primary), primary] : [only];
+  const order = [...nodes.filter((node) => node !== primary), primary].filter(
+    (node) => only.length === 0 || only.includes(node),
+  );
   const steps = order.flatMap((node): StepDraft[] => [
     { node, action: "await-spare", text: "checking the other copies", isResumePoint: true },
     { node, action: "stop", text: "stopping the server", stopsCopy: true },
     awaitCurrent(node),
   ]);
+  steps.push(awaitScore(order.at(-1)!));
   return workOf({ ...commonOf(situation), verb: "restart" }, { needs: nodes, steps });
 }
 
@@ -62,8 +68,10 @@ export function planRecopy(situation: Situation, request: RecopyRequest): Plan {
   if (!isNewDisk) reasons.push(...diskRefusals(node, place));
   reasons.push(...dataRefusals(situation.database, node, place));
   if (reasons.length > 0 || primary === undefined) return refused(reasons);
-  const steps = [recopyStep(node, primary), awaitCurrent(node)];
-  return workOf({ ...commonOf(situation), verb: "recopy" }, { needs: [node, primary], steps });
+  const steps = [...recopySteps(node, primary), awaitScore(node)];
+  // A halt lets a current copy start again, when commits would otherwise wait for the new one
+  const needs = [...new Set([node, primary, ...(current.includes(node) ? current : [])])];
+  return workOf({ ...commonOf(situation), verb: "recopy" }, { needs, steps });
 }
 
 export interface RestoreRequest extends Omit<RecopyRequest, "current"> {
@@ -98,7 +106,8 @@ export function planRestore(situation: Situation, request: RestoreRequest): Plan
     { ...own("recover", "recovering the backup"), timeoutMs: COPY_MS },
     { ...own("record", "recording it as the database"), isResumePoint: true },
     { ...own("start", "starting it as the primary"), isResumePoint: true },
-    ...replaced.flatMap((node) => [recopyStep(node, source), awaitCurrent(node)]),
+    ...replaced.flatMap((node) => recopySteps(node, source)),
+    ...replaced.map(awaitScore),
   ];
   // The score of a former primary that is offline would keep the restored one from its promotion
   const nodes = [source, ...others.map(({ node }) => node)];
@@ -174,10 +183,11 @@ export function planAddNode(situation: Situation, managed: Managed, request: Add
   };
   const reloads = reloadSteps(situation, node);
   const steps = [
-    { ...recopyStep(node, primary.node), action: "copy" },
+    { ...copyStep(node, primary.node), action: "copy" },
     ...(isNew ? [{ node, action: "list", text: "naming it as a standby" }, ...reloads] : []),
     { node, action: "admit", text: "admitting it", stopsCopy: true },
     awaitCurrent(node),
+    awaitScore(node),
   ];
   const undo = [
     ...(isNew ? [excludeStep(primary.node, node), ...reloads] : []),
@@ -216,7 +226,7 @@ export function planRemoveNode(
   return workOf({ ...job, verb: "remove-node" }, { needs, steps, undo, notes });
 }
 
-function requireSpare(node: NodeName, current: readonly NodeName[], acks: number): string[] {
+export function requireSpare(node: NodeName, current: readonly NodeName[], acks: number): string[] {
   return current.includes(node) && current.length <= acks
     ? [`commits need the standby on ${node}, which is current. Repair the others first`]
     : [];
@@ -262,13 +272,22 @@ function requirePrimary(situation: Situation): string[] {
     : [];
 }
 
-function requireCopy({ database, nodes }: Situation, node: NodeName | null): string[] {
-  return node === null || nodes.includes(node) ? [] : [`${database.name} has no copy on ${node}`];
+function requireCopy({ database, nodes }: Situation, node: NodeName): string[] {
+  return nodes.includes(node) ? [] : [`${database.name} has no copy on ${node}`];
 }
 
-function recopyStep(node: NodeName, source: NodeName): StepDraft {
+function recopySteps(node: NodeName, source: NodeName): readonly StepDraft[] {
+  const check = { node, action: "check", text: "checking the other copies", isResumePoint: true };
+  return [check, copyStep(node, source), awaitCurrent(node)];
+}
+
+function awaitScore(node: NodeName): StepDraft {
+  return { node, action: "await-score", text: "becoming a candidate" };
+}
+
+function copyStep(node: NodeName, source: NodeName): StepDraft {
   const text = `copying the data from ${source}`;
-  return { node, action: "recopy", text, stopsCopy: true, isResumePoint: true, timeoutMs: COPY_MS };
+  return { node, action: "recopy", text, stopsCopy: true, timeoutMs: COPY_MS };
 }
 
 function awaitCurrent(node: NodeName): StepDraft {

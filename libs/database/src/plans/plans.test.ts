@@ -176,12 +176,12 @@ describe("a database whose primary is on n2", () => {
     planRemoveNode(given, managed, { node, current: ["n1"] });
 
   test("restart takes the primary last, and needs all copies", () => {
-    expect(stepsOf(planRestart(situation(), null)).match(/n\d:stop!/g)).toEqual([
+    expect(stepsOf(planRestart(situation(), [])).match(/n\d:stop!/g)).toEqual([
       "n1:stop!",
       "n3:stop!",
       "n2:stop!",
     ]);
-    expect(reasonsOf(planRestart(withoutN3, null))).toContain("the copy on n3 is not running");
+    expect(reasonsOf(planRestart(withoutN3, []))).toContain("the copy on n3 is not running");
   });
 
   test("recopy spares the primary, the last current standby, and an unmounted disk", () => {
@@ -190,6 +190,7 @@ describe("a database whose primary is on n2", () => {
     const unmounted = { ...place, recordedDisk: "/srv (UUID 1)" };
     expect(reasonsOf(recopy({ place: unmounted }))).toContain("Mount that disk");
     expect(recopy({ place: unmounted, isNewDisk: true }).kind).toBe("work");
+    expect(recopy({}).work.needs).toEqual(["n1", "n2", "n3"]);
     expect(recopy({ current: [] }, withoutN3).work.needs).toEqual(["n1", "n2"]);
   });
 
@@ -201,9 +202,9 @@ describe("a database whose primary is on n2", () => {
         place: { ...place, data: ["recovery.signal"], ...changes },
       });
     expect(stepsOf(restore({}))).toBe(
-      "n1:stop-all n1:recover n1:record n1:start n2:recopy! n2:await-current",
+      "n1:stop-all n1:recover n1:record n1:start n2:check n2:recopy! n2:await-current n2:await-score",
     );
-    expect(restore({}).work.steps.map((one) => one.resumeFrom)).toEqual([0, 0, 2, 3, 4, 5]);
+    expect(restore({}).work.steps.map((one) => one.resumeFrom)).toEqual([0, 0, 2, 3, 4, 4, 6, 6]);
     expect(reasonsOf(restore({ data: ["PG_VERSION"] }))).toContain("no recovery.signal");
     expect(reasonsOf(restore({ system: "2" }))).toContain("another database");
     expect(reasonsOf(restore({}, situation()))).toContain("is running");
@@ -221,7 +222,7 @@ describe("a database whose primary is on n2", () => {
     ];
     const backup = { ...place, data: ["recovery.signal"] };
     const plan = planRestore(stopped, { node: "n1", place: backup, others });
-    expect(stepsOf(plan)).toMatch(/n1:start n3:recopy! n3:await-current$/);
+    expect(stepsOf(plan)).toMatch(/n1:start n3:check n3:recopy! n3:await-current n3:await-score$/);
     expect(plan.work.needs).toEqual(["n1", "n3"]);
     expect(plan.notes).toEqual([expect.stringContaining(note)]);
   });
@@ -235,7 +236,7 @@ describe("a database whose primary is on n2", () => {
   test("a new node is named to all servers before it may run", () => {
     const request = { target: surveyed("n4"), primary: surveyed("n2"), locales: [], bytes: 1 };
     expect(stepsOf(planAddNode(situation(), managed, request))).toBe(
-      "n4:copy! n4:list n1:reload n3:reload n2:reload n4:admit! n4:await-current",
+      "n4:copy! n4:list n1:reload n3:reload n2:reload n4:admit! n4:await-current n4:await-score",
     );
     const target = surveyed("n3", { place });
     expect(reasonsOf(planAddNode(situation(), managed, { ...request, target }))).toContain(

@@ -3,6 +3,7 @@ import type { NodeName } from "@quorate/core";
 import { replicationLogin } from "../config-text.ts";
 import { host } from "../host.ts";
 import type { CreateJob, Job } from "../job.ts";
+import { requireSpare } from "../plans/plan-upkeep.ts";
 import type { Task } from "../task.ts";
 import { type StepInput, type StepResult, awaitNone, fail } from "./step.ts";
 
@@ -59,6 +60,27 @@ export function* awaitCommit({ job, node }: StepInput<CreateJob>): Task<StepResu
     );
   });
   return {};
+}
+
+/** A move is refused until the primary's monitor has seen the standby. */
+export function* awaitScore({ node }: StepInput<Job>): Task<StepResult> {
+  yield* awaitNone(SPARE_MS, () => findUnscored([node]));
+  return {};
+}
+
+/** Repeats the plan's checks, because a run may resume after a failover. */
+export function* requireDispensable({ job, node }: StepInput<Job>): Task<StepResult> {
+  const copies = yield* host.readCopies();
+  const primary = copies.find(({ role }) => role === "primary")?.node;
+  if (primary === undefined) fail(`${job.name} has no primary to copy`);
+  if (primary === node) fail(`${node} has become the primary, so its data stays. Abort this run`);
+  const faults = (yield* host.findFaults()).filter(({ isSetup }) => !isSetup);
+  const current = copies
+    .filter((one) => one.role === "standby" && !faults.some((fault) => fault.node === one.node))
+    .map((one) => one.node);
+  const { acks = 0 } = (yield* host.readDefinition()).record;
+  const [reason] = requireSpare(node, current, Number(acks));
+  return reason === undefined ? {} : fail(reason);
 }
 
 export function* recopy(input: StepInput<Job>): Task<StepResult> {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { STANDBY_NAMES, settingIn, standbyNames, withSettings } from "../config-text.ts";
 import { debianServer } from "../layout.ts";
-import { planRemoveNode, planRestore } from "../plans/plan-upkeep.ts";
+import { planRecopy, planRemoveNode, planRestore } from "../plans/plan-upkeep.ts";
 import { parseRecord } from "../record.ts";
 import { runTask } from "../task.ts";
 import { runStep } from "./run-step.ts";
@@ -125,6 +125,19 @@ describe("remove-node", () => {
     site.monitor();
     expect([site.nodes, site.record.standbys]).toEqual([["n1", ...standbys], standbys.join()]);
   });
+});
+
+test.each([
+  [{ n1: "stopped", n2: "primary", n3: "standby" }, "n2 has become the primary"],
+  [{ n1: "primary", n2: "standby", n3: "stopped" }, "commits need the standby on n2"],
+])("a recopy of n2 that resumes with %j stops nothing", async (roles, reason) => {
+  const site = new Site();
+  const request = { node: "n2", place: PLACE, current: ["n2", "n3"] };
+  const { job, steps } = planRecopy(site.situation, request).work;
+  site.roles = roles;
+  const first = steps[steps.find(({ stopsCopy }) => stopsCopy).resumeFrom];
+  expect(first.stopsCopy).toBe(false);
+  await expect(site.run(job, [first], { findFaults: () => [] })).rejects.toThrow(reason);
 });
 
 test("the abort of add-node does not need the files to reach the new node", async () => {

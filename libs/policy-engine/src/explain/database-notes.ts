@@ -56,9 +56,16 @@ function stopNotes({ name, clone, copies, failedOn }: Database): readonly Databa
 }
 
 function* restartNotes({ name, copies }: Database): Iterable<DatabaseNote> {
+  const waiting = copies.filter(
+    (one) => one.pendingRestart.length > 0 || one.version !== one.installedVersion,
+  );
+  // Standbys alone need no switchover
+  const only = waiting.some(({ role }) => role === "primary")
+    ? []
+    : waiting.map(({ node }) => node);
   const common = {
     severity: "info",
-    remedy: `To apply it: quorate database restart ${name}`,
+    remedy: `To apply it: quorate database restart ${[name, ...only].join(" ")}`,
   } as const;
   for (const [names, nodes] of nodesBy(copies, (one) => one.pendingRestart.join(", ")))
     yield { ...common, kind: "restart", text: `A change of ${names} needs a restart on ${nodes}` };

@@ -155,7 +155,8 @@ export function serverTools(parts: ToolParts): Performers<Tools> {
 
     async forgetRecoveryTargets() {
       const more = ["action", "inclusive", "timeline"].map((one) => `recovery_target_${one}`);
-      const names = [...RECOVERY_TARGETS, ...more];
+      // A promotion that takes its history from restore_command cannot be marked as lossless
+      const names = [...RECOVERY_TARGETS, ...more, "restore_command"];
       await server.query(names.map((name) => `alter system reset ${name};`).join("\n"));
     },
 

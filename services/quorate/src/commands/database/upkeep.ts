@@ -1,5 +1,5 @@
 /** The subcommands of `quorate database` that work on the copies of a database. */
-import { type Cli, addChangeAction } from "@quorate/cli";
+import { type Cli, EXIT, addChangeAction } from "@quorate/cli";
 import type { NodeName } from "@quorate/core";
 import {
   type Plan,
@@ -40,7 +40,7 @@ export function addDatabaseUpkeep(parent: Command, cli: Cli): void {
   const withDisk = (command: Command): Command =>
     command.option("--new-disk", "confirm that the node's data now belongs on another disk");
   const restartCommand = add("restart", "restart the standbys, and then switch over once");
-  addChangeAction(cli, restartCommand.argument("[node]", "restart only this copy"), restart);
+  addChangeAction(cli, restartCommand.argument("[nodes...]", "restart only these copies"), restart);
   const addCommand = add("add-node", "give a new or replaced node a copy");
   addChangeAction(cli, withDisk(addCommand.argument("<node>", "the node")), addNode);
   const removeCommand = add("remove-node", "stop using the copy of a node, and leave its files");
@@ -56,12 +56,21 @@ export function addDatabaseUpkeep(parent: Command, cli: Cli): void {
 async function restart(
   cli: Cli,
   name: string,
-  only: string | undefined,
+  typed: readonly string[],
   flags: WorkFlags,
 ): Promise<number> {
   const found = await readIdle(cli, name);
-  const node = only === undefined ? null : knownNode(only, memberNames(found.status));
-  return startWork(cli, planRestart(found, node), flags);
+  const only = typed.map((node) => knownNode(node, memberNames(found.status)));
+  const exit = await startWork(cli, planRestart(found, only), flags);
+  if (exit !== EXIT.ok || only.length > 0 || flags.dryRun || flags.detach) return exit;
+  // A standby can lower a limit, such as max_connections, only after a primary has done so
+  const databases = await (await cli.client()).databases();
+  const late = (databases.find((one) => one.name === found.database.name)?.copies ?? [])
+    .filter(({ role, pendingRestart }) => role === "standby" && pendingRestart.length > 0)
+    .map(({ node }) => node);
+  if (late.length === 0) return exit;
+  cli.printLine("The standbys restart once more, to take the primary's lower limits.");
+  return startWork(cli, planRestart(await readIdle(cli, name), late), flags);
 }
 
 async function addNode(cli: Cli, name: string, typed: string, flags: DiskFlags): Promise<number> {
