@@ -4,6 +4,7 @@ import { listensEverywhere } from "../config-text.ts";
 import type { DebianCluster } from "../job.ts";
 import {
   type DebianServer,
+  LOCAL,
   SHARED,
   SOCKET_DIRECTORY,
   clusterOf,
@@ -55,12 +56,13 @@ export function listensOn({ settings }: SourceSurvey, address: string): boolean 
   return isListed || listensEverywhere(value, address);
 }
 
-/** Returns the files of the settings that the run does not share. */
+/** Returns the files of the settings that a run neither shares nor writes. */
 export function filesToProvide(server: DebianServer, { namedFiles }: SourceSurvey): string[] {
   const within = `${server.configDirectory}/`;
   return namedFiles.filter(
     (path) =>
       !path.startsWith(`${server.dataDirectory}/`) &&
+      path !== configFile(server, LOCAL.node) &&
       !(path.startsWith(within) && isSharedName(path.slice(within.length))),
   );
 }

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { debianServer } from "../layout.ts";
+import { filesToProvide } from "./adoption.ts";
 import { planCreate } from "./plan-create.ts";
 import {
   planAddNode,
@@ -92,6 +93,12 @@ const stepsOf = ({ work }) =>
   work.steps
     .map(({ node, action, stopsCopy }) => `${node}:${action}${stopsCopy ? "!" : ""}`)
     .join(" ");
+
+test("a new node must have only the named files that the run does not bring", () => {
+  const own = ["postgresql.conf", "conf.d/quorate-node.conf", "server.key", "more/x.conf"];
+  const namedFiles = [...own.map((name) => `${SHOP.configDirectory}/${name}`), "/etc/ssl/x.pem"];
+  expect(filesToProvide(SHOP, { namedFiles })).toEqual(namedFiles.slice(-2));
+});
 
 describe("create", () => {
   test.each([
