@@ -85,7 +85,7 @@ describe.runIf(HAS_MACHINES)("quorate database", { timeout: LIMIT_MS }, () => {
   test("set reloads all copies, and names an ALTER SYSTEM that overrides it", async () => {
     await node(3).must(`${LOCAL_SQL} -c "alter system set work_mem = '1MB'"`);
     const { code, stdout } = await node(2).run(
-      "echo host shop shop samenet scram-sha-256 | quorate database set shop work_mem=8MB --access -",
+      "printf 'local all all peer\\nhost shop shop samenet scram-sha-256' | quorate database set shop work_mem=8MB --access -",
     );
     expect([code, stdout]).toEqual([
       1,
