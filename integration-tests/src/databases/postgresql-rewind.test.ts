@@ -33,6 +33,17 @@ diverge() {
   cut_off 2; cut_off 3
   for row in x y; do sql 7001 "set synchronous_commit = local; insert into t values ('$row')"; done
 }
+# The table u has an acknowledged row, and n1 is cut off
+with_small_cache() {
+  new_site 'ANY 1 (n1, n2, n3)'; append shared_buffers=1MB max_wal_size=1GB; replicate; write 1 a
+  sql 7001 'create table u as select 1'; sql 7001 checkpoint; connect 1 2 3; diverge
+}
+# n1 deletes that row, and evicts its page with $1 other rows
+delete_on_disk() {
+  sql 7001 "set synchronous_commit = local; delete from u"; sql 7001 'table u'
+  sql 7001 "set synchronous_commit = local; create table x (n int);
+    insert into x select generate_series(1, $1)"
+}
 # Sets the variable "new" to the new primary, which the running servers and node $1 then reach
 fail_over() {
   new=$(elect | sed -n 's/^n\(.\):.*/\1/p'); connect $new $(running | grep -vx $new)
@@ -93,6 +104,39 @@ describe.runIf(HAS_MACHINES)("a former primary", { timeout: 600_000 }, () => {
         dd of=$data/pg_wal/00000002$(cut -c 9- <<<$file) bs=1 seek=$offset conv=notrunc status=none
       OCF_RESKEY_rewind=false come_back 1`;
     expect(await must(script)).toBe("rows: a b\nkept: lost");
+  });
+
+  test("is not rewound if a damaged page hides a part of its WAL", async () => {
+    const script = `with_small_cache; write_locally 1
+      sql 7001 'set synchronous_commit = local; drop table x'
+      read file offset < <(sql 7001 "select file_name || ' ' || file_offset
+        from pg_walfile_name_offset(pg_current_wal_lsn())")
+      delete_on_disk 100000; crash 1; fail_over 1
+      dd if=/dev/zero of=$data/pg_wal/$file bs=8192 seek=$((offset / 8192)) count=2 \
+        conv=notrunc status=none
+      come_back 1; sql 7001 'select count(*) from u'`;
+    expect(await must(script)).toBe(
+      "its WAL since the last common checkpoint cannot be read\nrows: a b\nkept: lost\n1",
+    );
+  });
+
+  test("is not rewound if it was stopped during its crash recovery", async () => {
+    const script = `with_small_cache; sql 7001 checkpoint; delete_on_disk 700000; crash 1
+      owner touch $data/standby.signal; ctl 7001 start -W
+      until pg pg_controldata $data | grep 'in crash recovery' >/dev/null; do sleep 0.02; done
+      ctl 7001 stop; pg pg_controldata $data | sed -nE 's/^(.* state|Minimum rec.*): *//p'
+      fail_over 1; come_back 1; sql 7001 'select count(*) from u'`;
+    expect(await must(script)).toBe(
+      "shut down in recovery\n0/0\nit has crashed as a standby\nrows: a b\nkept: lost\n1",
+    );
+  });
+
+  test("is not rewound if a wildcard lets any server confirm its commits", async () => {
+    const script = `synchronous; configure 1 "synchronous_standby_names='*'"
+      diverge; crash 1; fail_over 1; come_back 1; old_rows 1`;
+    expect(await must(script)).toBe(
+      `a wildcard lets unknown servers confirm its commits\n${COPIED}`,
+    );
   });
 
   test("is rewound within its start, keeps its own files, and can be promoted", async () => {

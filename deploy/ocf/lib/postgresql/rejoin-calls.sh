@@ -62,7 +62,7 @@ print_source() {
 # fork, and the number of commits after it.
 print_wal() {
   local position redo commits='' oldest
-  read_wal_end && read_wal_layout || return 0
+  read_wal_end && read_wal_layout && has_no_later_wal "$position" || return 0
   redo=$(field "Latest checkpoint's REDO location")
   if (($(lsn_number "$(field 'Latest checkpoint location')") >= $1)); then
     oldest=$(compgen -G "$data/pg_wal/${last_segment:0:8}????????????????" | sort | sed -n 1p)

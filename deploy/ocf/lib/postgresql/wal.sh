@@ -93,22 +93,25 @@ read_wal_end() {
   return 1
 }
 
-# True if the valid WAL ends at position $1, and nothing was written after it. A damaged record also
-# ends the valid WAL, but pages may then have the changes of later ones.
+# A damaged record also ends the valid WAL, but the data may then have the changes of later ones.
+# True if no later page shows that, in the segment with position $1 or in the next.
+has_no_later_wal() {
+  local first=$(($1 - $1 % segment_bytes)) start file
+  for start in $first $((first + segment_bytes)); do
+    file=$data/pg_wal/$(segment_name "$start")
+    [[ ! -e $file ]] || limit_s=$WAL_SCAN_S as_owner perl - "$file" "$start" "$timeline" \
+      "$page_bytes" "$1" <"$lib/wal-tail.pl" || return
+  done
+}
+
+# True if the valid WAL ends at position $1, and nothing was written after it.
 does_wal_end_at() {
-  local fields last_segment page_bytes segment_bytes position room at file address
+  local fields last_segment page_bytes segment_bytes position room
   read_wal_layout || return
   room=$(((page_bytes - $1 % page_bytes) % page_bytes))
   ((room == 0)) || limit_s=$READ_S as_owner cmp -s -n "$room" -i "$(($1 % segment_bytes)):0" \
     "$data/pg_wal/$(segment_name "$1")" /dev/zero || return
-  # The header of a page has its position. That of a recycled page is lower.
-  for at in $(($1 + room)) $(($1 - $1 % segment_bytes + segment_bytes)); do
-    file=$data/pg_wal/$(segment_name "$at")
-    [[ -e $file ]] || continue
-    address=$(limit_s=$READ_S as_owner od -An -t u8 -j $((at % segment_bytes + 8)) -N 8 "$file") &&
-      [[ ${address// /} != "$at" ]] || return
-  done
-  read_wal_end && ((position == $1))
+  has_no_later_wal "$1" && read_wal_end && ((position == $1))
 }
 
 # Sets `position`, and `replayed` as exactly as the title of the startup process tells it.

@@ -8,6 +8,7 @@ export type Relation = "follows" | "diverged" | "gap" | "foreign" | "unknown";
 export interface Control {
   /** The system identifier, without a sign. */
   readonly system: string;
+  /** True if it was stopped in order, and the file says how far its pages have been changed. */
   readonly isShutDown: boolean;
   /** The position of the last checkpoint. */
   readonly checkpoint: bigint | null;
@@ -31,7 +32,7 @@ export interface Copy {
   readonly isIntact: boolean;
   /** True if it is a mount point, or has tablespaces or a linked `pg_wal`. */
   readonly hasLinkedParts: boolean;
-  /** From its settings; null if they are asynchronous. A wildcard is left out. */
+  /** From its settings; null if they are asynchronous. A wildcard is spelt "+". */
   readonly rule: CommitRule | null;
 }
 

@@ -5,6 +5,12 @@ const DIVERGED = "pg_rewind: servers diverged at WAL location 0/3000060 on timel
 const WRITES = `${DIVERGED}pg_rewind: need to copy 52 MB (total source directory size is 75 MB)\n`;
 const NO_WAL = "pg_rewind: error: could not find previous WAL record at 0/2000100\n";
 const NO_CONNECTION = 'pg_rewind: error: connection to server at "db", port 5432 failed: x\n';
+const CONTROL = `Database system identifier:           7
+Database cluster state:               shut down
+Latest checkpoint's TimeLineID:       2
+wal_log_hints setting:                off
+Bytes per WAL segment:                16777216
+Data page checksum version:           1`;
 
 test.each([
   { name: "success", code: 0, output: WRITES, want: "rewound" },
@@ -19,14 +25,17 @@ test.each([
 });
 
 test("a control file with a wrong checksum is unreadable", () => {
-  const text = `Database system identifier:           7
-Database cluster state:               shut down
-Latest checkpoint's TimeLineID:       2
-wal_log_hints setting:                off
-Bytes per WAL segment:                16777216
-Data page checksum version:           1`;
-  expect(parseControl(text)).toMatchObject({ system: "7", isShutDown: true, logsHints: true });
-  expect(parseControl(`WARNING: Calculated CRC checksum does not match\n${text}`)).toBeNull();
+  expect(parseControl(CONTROL)).toMatchObject({ system: "7", isShutDown: true, logsHints: true });
+  expect(parseControl(`WARNING: Calculated CRC checksum does not match\n${CONTROL}`)).toBeNull();
+});
+
+test.each([
+  ["0/3000060", true],
+  ["0/0", false],
+])("a standby that was stopped at %s has recorded all its changes: %s", (position, isShutDown) => {
+  const text = `${CONTROL.replace("shut down", "shut down in recovery")}
+Minimum recovery ending location:     ${position}`;
+  expect(parseControl(text)).toMatchObject({ isShutDown });
 });
 
 test("the last line of progress counts", () => {

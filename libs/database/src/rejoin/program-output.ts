@@ -20,9 +20,13 @@ export function parseControl(text: string): Control | null {
     "Data page checksum version",
   ].map((name) => /^\d{1,20}$/.exec(fields.get(name) ?? "")?.[0]);
   if (fields.has("WARNING") || !system || !timeline || !bytes || !checksums) return null;
+  const state = fields.get("Database cluster state");
+  // A stop during a crash recovery records no position. pg_rewind would then read the WAL only as
+  // far as the last checkpoint, and keep the pages that were changed after it.
+  const replayed = positionOf(fields.get("Minimum recovery ending location") ?? "") ?? 0n;
   return {
     system,
-    isShutDown: /^shut down( in recovery)?$/.test(fields.get("Database cluster state") ?? ""),
+    isShutDown: state === "shut down" || (state === "shut down in recovery" && replayed > 0n),
     checkpoint: positionOf(fields.get("Latest checkpoint location") ?? ""),
     checkpointTimeline: Number(timeline),
     logsHints: checksums !== "0" || fields.get("wal_log_hints setting") === "on",

@@ -66,6 +66,11 @@ test.each<[Partial<Copy>, Partial<Source>, string]>([
   [{ rule: null }, {}, OTHER_RULE],
   [{ rule: { acks: 1, servers: ["n2", "n4"] } }, {}, OTHER_RULE],
   [{ rule: { acks: 2, servers: ["n2", "n3"] } }, {}, "rewind to 200"],
+  [
+    { rule: { acks: 1, servers: ["n2", "+"] } },
+    {},
+    "a wildcard lets unknown servers confirm its commits",
+  ],
   [{ isHalfRewound: true }, {}, "an earlier rewind was interrupted"],
   [{ isIntact: false }, {}, "it was restored, or has run outside the cluster"],
   [{ hasCrashedAsPrimary: false }, {}, "it has crashed as a standby"],

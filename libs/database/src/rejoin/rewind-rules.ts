@@ -36,6 +36,9 @@ export function planRewind(copy: Copy, source: Source): Result<RewindPlan, strin
   if (!isLossless || !source.isProven || source.generation !== generation + later.length) {
     return err("a later promotion is not known to have kept every commit");
   }
+  if (copy.rule?.servers.includes("+") === true) {
+    return err("a wildcard lets unknown servers confirm its commits");
+  }
   if (copy.rule === null || !isAtLeastAsStrict(copy.rule, later[0]!.lossless!)) {
     return err("its settings for synchronous commits differ from the recorded ones");
   }

@@ -63,7 +63,7 @@ function copyFrom(value: (name: string) => string): Copy {
   const is = (name: string): boolean => value(name) === "true";
   const acks = Number(value("acks"));
   const isSynchronous = acks > 0 && ["on", "remote_apply"].includes(value("commit"));
-  const servers = wordsOf(value("names")).filter((name) => name !== "+");
+  const servers = wordsOf(value("names"));
   return {
     isRunning: is("is_running"),
     control: parseControl(value("fields")),
