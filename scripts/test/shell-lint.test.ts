@@ -13,11 +13,26 @@ const SCRIPTS = [
   "scripts/package/debian/preinst",
 ];
 
+/** The files of an agent share their variables, and source each other by computed paths. */
+const AGENT_PARTS = [
+  "bin/quorate-database",
+  "deploy/ocf/helpers/postgresql-rejoin-job",
+  ...["archive", "promote", "readable", "rejoin-calls", "room", "start"].map(
+    (name) => `deploy/ocf/lib/postgresql/${name}.sh`,
+  ),
+  ...["election.sh", "guard", "position.sh"].map((name) => `deploy/ocf/lib/redis/${name}`),
+];
+const AS_PART = ["--shell=bash", "--severity=warning", "--exclude=SC1090,SC2034,SC2154"];
+
 const shellcheck = await findDebianProgram({ package: "shellcheck", name: "shellcheck" });
 
 // Skipped on a machine that neither has shellcheck nor can download Debian's packages
-test.runIf(shellcheck !== null).each(SCRIPTS)("shellcheck accepts %s", (script) => {
-  const options = { cwd: projectDir, encoding: "utf8", timeout: 60_000 } as const;
-  const { status, stdout, stderr } = spawnSync(shellcheck!, ["--format=gcc", script], options);
-  expect({ status, stdout, stderr }).toEqual({ status: 0, stdout: "", stderr: "" });
-});
+test.runIf(shellcheck !== null).each([...SCRIPTS, ...AGENT_PARTS])(
+  "shellcheck accepts %s",
+  (script) => {
+    const args = ["--format=gcc", ...(AGENT_PARTS.includes(script) ? AS_PART : []), script];
+    const options = { cwd: projectDir, encoding: "utf8", timeout: 60_000 } as const;
+    const { status, stdout, stderr } = spawnSync(shellcheck!, args, options);
+    expect({ status, stdout, stderr }).toEqual({ status: 0, stdout: "", stderr: "" });
+  },
+);

@@ -41,7 +41,7 @@ describe.runIf(HAS_MACHINES)("quorate database create --adopt", { timeout: LIMIT
     await node(1).must(`${ADOPT} --detach`);
     const client = site.cluster.client("node1");
     const isCopied = async () =>
-      (await client.getRun()).work.results.some(({ text }) => /^copied/.test(text));
+      (await client.getRun()).work.results.some(({ text }) => text.startsWith("copied"));
     await until("a copy", isCopied, WAIT);
     await client.controlRun({ control: "abort", by: "test" });
     await until("the abort", async () => (await client.getRun()).state === "aborted", WAIT);

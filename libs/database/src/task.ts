@@ -19,11 +19,12 @@ export type Calls<P extends Ports<P>> = {
   readonly [Name in keyof P]: (...args: Parameters<P[Name]>) => Task<ReturnType<P[Name]>>;
 };
 
+/** The result of a port that has none is ignored. */
+type Performed<Result> = [Result] extends [void] ? unknown : Result | Promise<Result>;
+
 /** The ports as a real machine provides them. */
 export type Performers<P extends Ports<P>> = {
-  readonly [Name in keyof P]: (
-    ...args: Parameters<P[Name]>
-  ) => ReturnType<P[Name]> | Promise<ReturnType<P[Name]>>;
+  readonly [Name in keyof P]: (...args: Parameters<P[Name]>) => Performed<ReturnType<P[Name]>>;
 };
 
 export function callsOf<P extends Ports<P>>(): Calls<P> {

@@ -27,7 +27,8 @@ function database() {
   const conditions = () => conditionsOn(site.nodes[0]!).filter(({ resource }) => resource !== null);
   return {
     site,
-    ...site.world.copies,
+    facts: site.world.copies.facts,
+    faults: site.world.copies.faults,
     conditions,
     shown: () => conditions().map((one) => `${one.severity} ${one.kind} ${one.node}`),
   };

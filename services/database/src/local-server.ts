@@ -5,18 +5,18 @@ import type { Account } from "./account.ts";
 
 export interface LocalServer {
   /** Runs statements as the superuser, or at `login`. Returns the rows, with `|` between values. */
-  query(sql: string, options?: QueryOptions): Promise<string>;
+  readonly query: (sql: string, options?: QueryOptions) => Promise<string>;
   /** Returns the value of a query that gives JSON. */
-  queryJson<Value>(sql: string): Promise<Value>;
-  readControl(directory: string): Promise<Control | null>;
-  configured(name: string): Promise<string>;
-  isRunning(): Promise<boolean>;
-  isAccepting(): Promise<boolean>;
-  start(settings: Readonly<Record<string, string>>): Promise<void>;
-  stop(): Promise<void>;
-  reload(): Promise<void>;
+  readonly queryJson: <Value>(sql: string) => Promise<Value>;
+  readonly readControl: (directory: string) => Promise<Control | null>;
+  readonly configured: (name: string) => Promise<string>;
+  readonly isRunning: () => Promise<boolean>;
+  readonly isAccepting: () => Promise<boolean>;
+  readonly start: (settings: Readonly<Record<string, string>>) => Promise<void>;
+  readonly stop: () => Promise<void>;
+  readonly reload: () => Promise<void>;
   /** The error for a server that `start` has started, and that has exited. */
-  exitError(): Promise<QuorateError>;
+  readonly exitError: () => Promise<QuorateError>;
 }
 
 interface QueryOptions {
@@ -72,7 +72,9 @@ export function localServer(owner: Account, server: Server): LocalServer {
       }
       await owner.must(["rm", "-f", log]);
     },
-    reload: async () => void (await owner.must([...control, "reload"])),
+    async reload() {
+      await owner.must([...control, "reload"]);
+    },
     async exitError() {
       const { stdout } = await owner.run(["tail", "-n", "40", log]);
       const message = `PostgreSQL has exited: ${complaintIn(stdout, 1)} (see ${log})`;

@@ -22,37 +22,38 @@ const PROGRAM = join(import.meta.dirname, "trials.ts");
 const options = readOptions();
 const { cases, commits, runs, dataMb, showsTimeline, output } = options;
 const systems = [...options.systems, ...commits];
+/** More clusters at once would slow each other down. The two Patronis form one pair. */
+const pairs = Map.groupBy(systems, (_, at) => Math.floor(at / 2)).values();
 const results: Results = { machine: HARDWARE, dataMb, settings: {}, samples: [], errors: [] };
 const clusters = new Map<System, PrivateProcess<Trials>>();
 const save = (): void => saveJson(output, results);
 orUsage(save);
 
 await launch(["systemd"], async (runDir) => {
-  await startClusters(runDir);
-  for (const fault of cases) {
-    // The runs divide the period evenly, so that a few of them give its true median
-    for (let run = 0; run < runs; run += 1) await runRound({ fault, phase: (run + 0.5) / runs });
-  }
-  await Promise.all([...clusters.values()].map((cluster) => cluster.close()));
-});
-process.stdout.write(`\n${renderResults(results)}\n`);
-process.exitCode = isValid(results) ? 0 : 1;
-
-async function startClusters(runDir: string): Promise<void> {
   // Patroni's configuration names the PostgreSQL of this release
   process.env["QUORATE_TEST_DEBIAN"] = DEBIAN_12.version;
   say("building and installing the package");
   const ofCommits = new Map(commits.map((commit) => [commit, buildImages(runDir, commit)]));
   const ofCheckout = buildImages(runDir);
-  say("starting the clusters");
-  const starts = systems.map(async (system) => {
-    const cluster: ClusterOptions = { manager: managerOf(system), dataMb };
-    const env = ofCommits.get(system) ?? ofCheckout;
-    clusters.set(system, startPrivateProcess(PROGRAM, cluster, env));
-    const settings = await call<string>(system, "settings");
-    if (settings !== null) results.settings[system] = settings;
-  });
-  await Promise.all(starts);
+  for (const pair of pairs) {
+    say(`starting ${pair.join(" and ")}`);
+    await Promise.all(pair.map((one) => startCluster(one, ofCommits.get(one) ?? ofCheckout)));
+    for (const fault of cases) {
+      // The runs divide the period evenly, so that a few of them give its true median
+      for (let run = 0; run < runs; run += 1) await runRound({ fault, phase: (run + 0.5) / runs });
+    }
+    await Promise.all([...clusters.values()].map((cluster) => cluster.close()));
+    clusters.clear();
+  }
+});
+process.stdout.write(`\n${renderResults(results)}\n`);
+process.exitCode = isValid(results) ? 0 : 1;
+
+async function startCluster(system: System, env: ReturnType<typeof buildImages>): Promise<void> {
+  const cluster: ClusterOptions = { manager: managerOf(system), dataMb };
+  clusters.set(system, startPrivateProcess(PROGRAM, cluster, env));
+  const settings = await call<string>(system, "settings");
+  if (settings !== null) results.settings[system] = settings;
 }
 
 function managerOf(system: System): ClusterOptions["manager"] {

@@ -76,7 +76,9 @@ export function adoptionRefusals(
   const valueOf = (name: string): string => source.settings[name]?.value ?? "";
   if (source.isInRecovery) return [`${subject} is a standby. Name its primary with --from`];
   const reasons: string[] = [];
-  const need = (isMet: boolean, text: string): void => void (isMet || reasons.push(text));
+  const need = (isMet: boolean, text: string): void => {
+    if (!isMet) reasons.push(text);
+  };
   need(complaint === null, `${subject} would not restart with its present files: ${complaint}`);
   need(
     cluster.startMode !== "disabled",

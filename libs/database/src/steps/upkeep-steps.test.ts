@@ -72,7 +72,7 @@ class Site {
       readShared: () => this.shared,
       share: ([{ text }]) => void (this.shared = text),
       isRunning: () => this.isRecovering || this.roles[node] !== "stopped",
-      reload: () => void (node === "n1" && (this.loaded = this.shared)),
+      reload: () => node === "n1" && (this.loaded = this.shared),
       read: (path) => this.files.get(path) ?? null,
       write: (path, text) => this.files.set(path, text),
       removeFile: (path) => this.files.delete(path),

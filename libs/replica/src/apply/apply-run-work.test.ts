@@ -36,14 +36,14 @@ function cluster(featureLevel: number = DATABASE_RUN_LEVEL) {
   return {
     replica,
     start,
-    order() {
+    order: () => {
       start();
       const turn = { node: "n1", phase: "step", step: "step 0", activity: "", task: TASK };
       const position = { state: "running", reason: "", turn, finished: null, facts: {} };
       change({ kind: "progress", basis: basis(), ...position, move: { at: 0, skipped: null } });
     },
     control: (control) => change({ kind: "control", run: replica.run!.id, control }),
-    report(outcome, facts = {}) {
+    report: (outcome, facts = {}) => {
       const report = { node: "n1", outcome, detail: outcome };
       return change({ kind: "report", task: TASK.id, basis: basis(), report, facts });
     },

@@ -47,7 +47,7 @@ describe.each(["new", "adopted"])("a %s database", (origin) => {
   test("is undone by an abort after such a cut, unless the cluster runs it already", () => {
     const before = new ModelSite(NODES, origin).source;
     const configOf = ({ entries }) =>
-      [...entries].filter(([path]) => path.startsWith(DEFAULT_SERVER.configDirectory)).toSorted();
+      new Map([...entries].filter(([path]) => path.startsWith(DEFAULT_SERVER.configDirectory)));
     for (const { site, run, title } of interrupted(origin)) {
       const dataOf = (machine) => machine.data(site.job.server.dataDirectory);
       const machines = [...site.machines.values()];

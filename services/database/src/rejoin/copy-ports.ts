@@ -25,7 +25,7 @@ export function copyPorts({ data, owner, shell, withProgress }: Machine): Perfor
   };
   return {
     takeTurn: () => demand(["take_turn"], "another server is still being copied"),
-    endTurn: async () => void (await shell.run(["end_turn"])),
+    endTurn: () => shell.run(["end_turn"]),
     keepUnarchivedWal: () =>
       demand(["run_agent", "keep_unarchived_wal"], "its unarchived WAL cannot be kept"),
     discardDownload: () =>
@@ -52,6 +52,6 @@ export function copyPorts({ data, owner, shell, withProgress }: Machine): Perfor
       await owner.must(["sync", "-f", download], LONG);
     },
     setDataAside: () => renameBeside(shell, data, keptPath(data, "lost")),
-    finishReplacement: async () => void (await shell.must(["finish_replacement"])),
+    finishReplacement: () => shell.must(["finish_replacement"]),
   };
 }

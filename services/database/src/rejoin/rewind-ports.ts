@@ -87,15 +87,15 @@ export function rewindPorts(machine: Machine): Performers<RewindPorts> {
       return isIP(address) === 0 ? null : address;
     },
     askSource: async (route) => stateFrom(await ask(route, STATE)),
-    checkpointSource: async (route) => void (await ask(route, "checkpoint", CHECKPOINT)),
+    checkpointSource: (route) => ask(route, "checkpoint", CHECKPOINT),
     async save(segments, summary) {
       const saved = keptPath(data, "rewound");
       await shell.must(["create_beside", basename(saved)]);
       await owner.must(["sh", "-ec", SAVE, data, saved, summary], withLines(segments));
       return saved;
     },
-    recoverFromCrash: async () => void (await shell.must(["recover_alone"], LONG)),
-    mark: async (saved) => void (await renameBeside(shell, saved, marker)),
+    recoverFromCrash: () => shell.must(["recover_alone"], LONG),
+    mark: (saved) => renameBeside(shell, saved, marker),
     runRewind: (route) =>
       withProgress("rewind", async (show) => {
         let head = "";
@@ -111,7 +111,7 @@ export function rewindPorts(machine: Machine): Performers<RewindPorts> {
         if (result === null) throw failureOf("pg_rewind", run);
         return result;
       }),
-    restoreLocalFiles: async () => void (await shell.must(["restore_local_files"], LONG)),
+    restoreLocalFiles: () => shell.must(["restore_local_files"], LONG),
     async completeRewind(segments) {
       await owner.must(["sh", "-ec", COMPLETE, data, marker], withLines(segments));
       await shell.must(["store_identity", data, "rewound"]);

@@ -1,7 +1,7 @@
 /** The calls of a step to the cluster, through this node's policy-engine. */
 import { randomBytes } from "node:crypto";
 import { parseCib } from "@quorate/cib";
-import type { ListedFile, QuorateClient } from "@quorate/client";
+import type { FileShared, ListedFile, QuorateClient } from "@quorate/client";
 import { type NodeName, QuorateError, retryStale } from "@quorate/core";
 import {
   type Cluster,
@@ -87,13 +87,13 @@ async function shareOne(
   { client, job }: ClusterParts,
   { path, text }: SharedText,
   known: readonly ListedFile[],
-): Promise<void> {
-  if (text === undefined) return void (await client.pushFile({ path, force: true, by: BY }));
+): Promise<FileShared> {
+  if (text === undefined) return client.pushFile({ path, force: true, by: BY });
   const { owner } = job.server;
   const content = Buffer.from(text, "latin1");
   const file = { path, content, owner, group: owner, mode: FILE_MODE, makesDirectory: false };
   const expected = known.find((one) => one.path === path)?.version ?? 0;
-  await client.shareFile({ file, expected, by: BY });
+  return client.shareFile({ file, expected, by: BY });
 }
 
 /** A node keeps the file that it replaces here. */

@@ -99,7 +99,7 @@ export function serverTools(parts: ToolParts): Performers<Tools> {
       return `copied the primary${kept === undefined ? "" : `, and kept the old data in ${kept}`}`;
     },
 
-    checkpoint: async () => void (await server.query("checkpoint", { timeoutMs: CHECKPOINT_MS })),
+    checkpoint: () => server.query("checkpoint", { timeoutMs: CHECKPOINT_MS }),
 
     async readState() {
       if (!(await server.isAccepting())) {

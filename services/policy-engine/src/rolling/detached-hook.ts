@@ -137,7 +137,8 @@ export async function endHook(paths: HookPaths, signal: AbortSignal): Promise<vo
     const group = await readRecord(paths, "group");
     if (group?.id === id) {
       terminate(Number(group.value));
-      return void (await awaitHook(paths, id, signal));
+      await awaitHook(paths, id, signal);
+      return;
     }
     await sleep(POLL_MS_MIN, undefined, { signal });
   }
