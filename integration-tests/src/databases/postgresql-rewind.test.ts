@@ -58,6 +58,11 @@ come_back() {
   echo rows: $(sql 700$1 'table t')
   echo kept: $(compgen -G "$(dir 700$1).[lr]*" | sed 's/.*\.//; s/-.*//')
 }
+# A leftover deletion shows only after the primary has passed the id of its transaction
+come_back_with_u() {
+  for id in $(seq 10); do sql 700$new 'select pg_current_xact_id()' >/dev/null; done
+  come_back 1; sql 7001 'select count(*) from u'
+}
 # Prints the rows of the data that a full copy has replaced
 old_rows() {
   local old=$(echo $(dir 700$1).lost-*); rm -f $old/standby.signal
@@ -114,7 +119,7 @@ describe.runIf(HAS_MACHINES)("a former primary", { timeout: 600_000 }, () => {
       delete_on_disk 100000; crash 1; fail_over 1
       dd if=/dev/zero of=$data/pg_wal/$file bs=8192 seek=$((offset / 8192)) count=2 \
         conv=notrunc status=none
-      come_back 1; sql 7001 'select count(*) from u'`;
+      come_back_with_u`;
     expect(await must(script)).toBe(
       "its WAL since the last common checkpoint cannot be read\nrows: a b\nkept: lost\n1",
     );
@@ -125,7 +130,7 @@ describe.runIf(HAS_MACHINES)("a former primary", { timeout: 600_000 }, () => {
       owner touch $data/standby.signal; ctl 7001 start -W
       until pg pg_controldata $data | grep 'in crash recovery' >/dev/null; do sleep 0.02; done
       ctl 7001 stop; pg pg_controldata $data | sed -nE 's/^(.* state|Minimum rec.*): *//p'
-      fail_over 1; come_back 1; sql 7001 'select count(*) from u'`;
+      fail_over 1; come_back_with_u`;
     expect(await must(script)).toBe(
       "shut down in recovery\n0/0\nit has crashed as a standby\nrows: a b\nkept: lost\n1",
     );

@@ -77,10 +77,12 @@ export function planRecopy(situation: Situation, request: RecopyRequest): Plan {
 export interface RestoreRequest extends Omit<RecopyRequest, "current"> {
   /** The cluster's other nodes with a copy. One that is not in service has no place. */
   readonly others: readonly { readonly node: NodeName; readonly place: PlaceSurvey | null }[];
+  /** The nodes that report WAL which the archive lacks. */
+  readonly unarchivedOn?: readonly NodeName[];
 }
 
 export function planRestore(situation: Situation, request: RestoreRequest): Plan {
-  const { node: source, place, isNewDisk, others } = request;
+  const { node: source, place, isNewDisk, others, unarchivedOn = [] } = request;
   const { database, copies } = situation;
   const { server, record, managed, clone } = database;
   const reasons = requireCopy(situation, source);
@@ -96,6 +98,12 @@ export function planRestore(situation: Situation, request: RestoreRequest): Plan
   if (system !== undefined && system !== (record["system"] ?? system))
     reasons.push(`the backup on ${source} is of another database. Use \`create --adopt\` for it`);
   if (!isNewDisk) reasons.push(...diskRefusals(source, place));
+  for (const node of unarchivedOn) {
+    reasons.push(
+      `the archive lacks WAL of ${node}, so the recovery may end early: see ` +
+        `${server.dataDirectory}.unarchived there. If your target is before that, use --force`,
+    );
+  }
   if (reasons.length > 0) return refused(reasons);
   const replaced = others
     .filter((one) => whyLeftOut(database, one) === null)

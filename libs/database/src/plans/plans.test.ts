@@ -240,6 +240,12 @@ describe("a database whose primary is on n2", () => {
     expect(JSON.parse(job).displaced).toEqual({ n4: DEFAULT });
   });
 
+  test("restore refuses an archive that lacks WAL", () => {
+    const restored = { ...place, data: ["recovery.signal"] };
+    const request = { node: "n1", place: restored, others: [], unarchivedOn: ["n2"] };
+    expect(reasonsOf(planRestore(situation({ n1: "stopped" }), request))).toContain("WAL of n2");
+  });
+
   test("a new node is named to all servers before it may run", () => {
     const request = { target: surveyed("n4"), primary: surveyed("n2"), locales: [], bytes: 1 };
     expect(stepsOf(planAddNode(situation(), managed, request))).toBe(

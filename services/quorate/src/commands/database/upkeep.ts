@@ -49,6 +49,7 @@ export function addDatabaseUpkeep(parent: Command, cli: Cli): void {
   addChangeAction(cli, withDisk(recopyCommand.argument("<node>", "the standby's node")), recopy);
   const restoreCommand = add("restore", "make a restored backup the database")
     .requiredOption("--from <node>", "the node that has the restored backup")
+    .option("--force", "restore although the archive lacks some WAL")
     .addHelpText("after", RESTORE_HELP);
   addChangeAction(cli, withDisk(restoreCommand), restore);
 }
@@ -129,7 +130,7 @@ async function recopy(cli: Cli, name: string, typed: string, flags: DiskFlags): 
 async function restore(
   cli: Cli,
   name: string,
-  flags: DiskFlags & { readonly from: string },
+  flags: DiskFlags & { readonly from: string; readonly force?: true },
 ): Promise<number> {
   const found = await readIdle(cli, name);
   const node = nodeInService(found, flags.from);
@@ -140,7 +141,10 @@ async function restore(
     .filter((one) => one.name !== node)
     .map((one) => ({ node: one.name, place: places[asked.indexOf(one.name)] ?? null }));
   const isNewDisk = flags.newDisk === true;
-  const plan = planRestore(found, { node, place: places[0]!, isNewDisk, others });
+  const unarchivedOn = holders
+    .filter(({ attributes }) => !flags.force && attributes[`${found.database.name}-archive`])
+    .map((one) => one.name);
+  const plan = planRestore(found, { node, place: places[0]!, isNewDisk, others, unarchivedOn });
   return startOnDisk(cli, plan, { found, node, flags });
 }
 
