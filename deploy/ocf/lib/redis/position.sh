@@ -40,9 +40,19 @@ class_of_history() {
   local marked class
   if read -r marked class 2>/dev/null <"$state.mark" && [[ $marked == "$history" ]]; then
     echo "$class"
+  elif is_newcomer; then
+    echo $RESTARTED
   else
     echo $CURRENT
   fi
+}
+
+# True if the server has neither followed a primary, nor been one. It has no mark if it was started
+# without the guard, as before an upgrade or a takeover.
+is_newcomer() {
+  local noted _
+  read -r noted _ 2>/dev/null <"$state.primary"
+  [[ ${info[master_link_down_since_seconds]} == -1 && $noted != "$history" ]]
 }
 
 # mark_history CLASS can only lower the class.
