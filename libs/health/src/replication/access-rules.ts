@@ -22,18 +22,24 @@ type Match = "yes" | "no" | "maybe";
 
 const PASSWORD_METHODS = new Set(["scram-sha-256", "md5", "password"]);
 
-/** Returns null if no line matches. A line that may match counts only if it admits the login. */
-export function decidingRule(rules: readonly AccessRule[], login: Login): AccessRule | null {
-  const decides = (rule: AccessRule): boolean => {
+/**
+ * Returns the lines that could decide, which end with the first one that certainly matches. A
+ * rejection counts only if it is certain.
+ */
+export function decidingRules(rules: readonly AccessRule[], login: Login): readonly AccessRule[] {
+  const found: AccessRule[] = [];
+  for (const rule of rules) {
     const parts = [
       matchType(rule, login),
       matchAddress(rule, login),
       anyOf(rule.databases.map((name) => matchDatabase(name, login))),
       anyOf(rule.users.map((name) => matchUser(name, login))),
     ];
-    return !parts.includes("no") && (rule.method !== "reject" || !parts.includes("maybe"));
-  };
-  return rules.find(decides) ?? null;
+    if (parts.includes("no")) continue;
+    if (!parts.includes("maybe")) return [...found, rule];
+    if (rule.method !== "reject") found.push(rule);
+  }
+  return found;
 }
 
 export function needsPassword({ method }: AccessRule): boolean {

@@ -1,7 +1,7 @@
 /** Says why a PostgreSQL server would not admit its agent, or as the primary its standbys. */
 import type { NodeName } from "@quorate/core";
 import { addressKey, isInNetwork, isSameAddress } from "../preflight/network.ts";
-import { type Login, decidingRule, needsPassword } from "./access-rules.ts";
+import { type Login, decidingRules, needsPassword } from "./access-rules.ts";
 import type { AccessRule, ServerFacts, StandbyLogin } from "./copy-facts.ts";
 
 export interface Server extends ServerFacts {
@@ -63,8 +63,8 @@ function standbyFault(
   );
   // A standby that the primary asks for a password has one, even if it is not found here
   const hasPassword = (attempt: Login): boolean => {
-    const rule = decidingRule(primary?.accessRules ?? [], attempt);
-    return login.hasPassword || rule === null || needsPassword(rule);
+    const rules = decidingRules(primary?.accessRules ?? [], attempt);
+    return login.hasPassword || rules.length === 0 || rules.some(needsPassword);
   };
   const refusal = refusalOf(own, attempts, hasPassword);
   const from = addresses.length === 1 && addresses[0] !== null ? ` (${addresses[0]})` : "";
@@ -77,14 +77,17 @@ function refusalOf(
   attempts: readonly Login[],
   hasPassword: (attempt: Login) => boolean,
 ): string | null {
-  const refusals = attempts.map((attempt) => {
-    const rule: AccessRule | null = decidingRule(accessRules ?? [], attempt);
-    if (rule === null) return `${accessFile} has no line for`;
+  const refusalBy = (rule: AccessRule, attempt: Login): string | null => {
     if (rule.method === "reject") return `${accessFile} line ${rule.line} rejects`;
     const isAnswered = rolesWithPassword.includes(attempt.user) && hasPassword(attempt);
     return needsPassword(rule) && !isAnswered
       ? `${accessFile} line ${rule.line} needs a password that is not set for`
       : null;
+  };
+  const refusals = attempts.flatMap((attempt) => {
+    const rules = decidingRules(accessRules ?? [], attempt);
+    if (rules.length === 0) return [`${accessFile} has no line for`];
+    return rules.map((rule) => refusalBy(rule, attempt)).toReversed();
   });
   return refusals.includes(null) ? null : (refusals[0] ?? null);
 }

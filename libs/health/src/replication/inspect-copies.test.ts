@@ -70,6 +70,9 @@ test.each([
   ["host names", only("n1", "n3.example"), {}, null],
   ["a group of roles", rules("host replication +g samenet trust"), {}, null],
   ["a rejected name", rules("host replication all other reject", SUBNET), {}, null],
+  ["a password for a host name", rules("host replication all backup md5", SUBNET), {}, null],
+  ["a password for a group", rules("host replication +g all md5", SUBNET), {}, null],
+  ["only a password for a group", rules("host replication +g all md5"), {}, "line 2 needs a"],
   ["no line", rules(FLOATING), {}, `${NO_LINE} n1 (10.0.0.1)`],
   ["only all databases", rules("host all all all trust"), {}, `${NO_LINE} n1`],
   ["another role", rules("host replication x all trust"), {}, `${NO_LINE} n1`],
@@ -106,6 +109,11 @@ test.each([
   ["other addresses of standbys", only("10.0.0.2/32", "10.0.0.3/32"), []],
 ])("the minority differs: %s", (_name, changes, want) => {
   expect(faultsOf([copy(1, changes), copy(2, {}), copy(3, {})], /differs|override/)).toEqual(want);
+});
+
+test("a password for a group of roles does not lock the agent out", () => {
+  const [peer, group, subnet] = rules("local all +g - md5", SUBNET).accessRules!;
+  expect(faultsOf([copy(1, { accessRules: [group!, peer!, subnet!] })], /access/)).toEqual([]);
 });
 
 test("a node of release 0.8.0 is neither judged, nor compared with", () => {
