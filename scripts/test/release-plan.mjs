@@ -32,6 +32,7 @@ export const SHARDS = {
   pacemaker: list("fresh-cibs twin takeover takeover-pcs"),
   workloads: list("unit-resources databases watches resources agents harmless-commands"),
   replication: list("database-steps"),
+  "database-commands": list("database-cuts read-address"),
   guests: list("guests application shutdown-order"),
   storage: list("orangefs pvfs2-mount lustre manual-work shared-files"),
   kernels: list("uml uml-kernel file-power-cuts san nfs"),
@@ -39,7 +40,7 @@ export const SHARDS = {
   operations: list(
     "administration nodes interfaces outside-clients on-call console rolling loopback",
   ),
-  upgrades: list("upgrade database-cuts database-upgrade weak-key shared-secrets"),
+  upgrades: list("upgrade database-upgrade weak-key shared-secrets"),
   packages: list("bus bus-disk debian-servers containers container-hosts rpm ansible guide"),
   publishing: list("release-folder apt-repository dnf-repository npm-package"),
   soak: list("more-bus more-fence-races more-unit-moves"),

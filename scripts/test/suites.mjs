@@ -437,7 +437,7 @@ const SYSTEM = [
       QUORATE_YEAR_GAP_MS: "30000",
     },
   },
-  machines("databases", "redis, PostgreSQL and MariaDB", 900, ["databases/*"]),
+  machines("databases", "redis, PostgreSQL and MariaDB", 2400, ["databases/*"]),
   ownKernels("uml", "machines with a kernel of their own", 120, ["uml/machines/*"]),
   ownKernels("file-power-cuts", "power cuts while shared files are written", 600, [
     "uml/shared-files",

@@ -355,6 +355,7 @@ test("each call is allowed for the expected roles", () => {
     InspectService ResourceLog: observer operator administrator node
     InspectService DcWork: observer operator administrator node
     InspectService Replication: observer operator administrator node
+    InspectService Databases: observer operator administrator node
     UserService WhoAmI: observer operator administrator node
     UserService ListUsers: observer operator administrator node
     UserService PutUser: administrator node

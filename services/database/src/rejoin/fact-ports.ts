@@ -1,5 +1,4 @@
 /** The ports of a rejoin that read the local copy, the record and the primary. */
-import { setTimeout } from "node:timers/promises";
 import { QuorateError } from "@quorate/core";
 import {
   type Copy,
@@ -9,6 +8,7 @@ import {
   lineageOf,
   parseControl,
 } from "@quorate/database";
+import { sleep } from "@quorate/runtime/timer";
 import { LONG, type Machine } from "./machine.ts";
 
 const RELATIONS: readonly Relation[] = ["follows", "diverged", "gap", "foreign"];
@@ -29,7 +29,7 @@ export type FactPorts = Pick<
 export function factPorts({ data, owner, shell }: Machine): Performers<FactPorts> {
   return {
     nowMs: () => performance.now(),
-    sleep: (ms) => setTimeout(ms),
+    sleep,
     say: (line) => void process.stdout.write(`${line}\n`),
     readCopy: async () => copyFrom(await shell.read(["print_copy"])),
     async readRecordedSystem() {

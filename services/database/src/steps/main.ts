@@ -1,9 +1,9 @@
 /** Performs one step of a database run, which the file in QUORATE_DATABASE_TASK describes. */
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
 import { connectClient } from "@quorate/client";
 import { reasonOf } from "@quorate/core";
 import { type Host, type Job, isInterruptible, runStep, runTask } from "@quorate/database";
+import { sleep } from "@quorate/runtime/timer";
 import { accountsFor, ownedFiles } from "../owned-files.ts";
 import { clusterCalls, replicationPassword } from "./cluster-calls.ts";
 import { serverTools } from "./server-tools.ts";
@@ -42,7 +42,7 @@ export async function stepMain(): Promise<number> {
       ...serverTools({ accounts, job, node, progress, replicationPassword: password }),
       ...clusterCalls(cluster),
       nowMs: () => Date.now(),
-      sleep: (ms) => sleep(ms, undefined, { signal }),
+      sleep: (ms) => sleep(ms, { signal }),
       progress,
     });
     replace(order.resultFile, JSON.stringify({ text: "", facts: {}, ...result }));

@@ -6,9 +6,9 @@
  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { QuorateError } from "@quorate/core";
 import { runProcess } from "@quorate/runtime";
+import { sleep } from "@quorate/runtime/timer";
 
 export interface HookPaths {
   /** A directory that a reboot empties. */
@@ -123,7 +123,7 @@ export async function awaitHook(
   const sinceMs = performance.now();
   while (await isHookRunning(paths)) {
     const pauseMs = Math.max(POLL_MS_MIN, (performance.now() - sinceMs) * POLL_SHARE);
-    await sleep(Math.min(POLL_MS, pauseMs), undefined, { signal });
+    await sleep(Math.min(POLL_MS, pauseMs), { signal });
   }
   const ended = await readRecord(paths, "ended");
   if (ended?.id !== id) return "lost";
@@ -140,7 +140,7 @@ export async function endHook(paths: HookPaths, signal: AbortSignal): Promise<vo
       await awaitHook(paths, id, signal);
       return;
     }
-    await sleep(POLL_MS_MIN, undefined, { signal });
+    await sleep(POLL_MS_MIN, { signal });
   }
 }
 
