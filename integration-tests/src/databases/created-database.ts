@@ -1,4 +1,4 @@
-/** Three machines as after `apt install postgresql`, and the checks of `quorate database`'s tests. */
+/** Three machines as after `apt install postgresql`, for the tests of `quorate database`. */
 import { expect } from "vitest";
 import { DEBIAN_12, selectedDebian } from "@quorate/fixtures/debian-release";
 import type { SystemdMachine } from "../systemd/machines/machine.ts";

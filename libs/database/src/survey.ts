@@ -41,7 +41,7 @@ export interface SourceSurvey {
   readonly bytes: number;
   /** The agent starts every server as a standby, which empties these tables. */
   readonly hasUnloggedRows: boolean;
-  /** Those of `SURVEYED_SETTINGS`. The value of a setting that may hold a password is empty. */
+  /** The `SURVEYED_SETTINGS`. A value that may hold a password is left empty. */
   readonly settings: Readonly<Partial<Record<string, Setting>>>;
   readonly locales: readonly string[];
   /** The files that its settings name, such as certificates. */

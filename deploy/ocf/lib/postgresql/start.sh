@@ -50,7 +50,7 @@ compare_for_start() {
   if [[ $relation == diverged ]] || { [[ $relation == follows ]] && has_crashed_as_primary; }; then
     (is_source_proven)
     (($? != 1)) || refuse $OCF_ERR_GENERIC "it may have commits that the primary lacks, so its \
-data is not replaced automatically: see docs/recipes/database-jobs.md"
+data is not replaced automatically: see docs/reference/postgresql.md"
   fi
 }
 

@@ -26,7 +26,7 @@ export interface Situation {
 
 type Managed = NonNullable<Database["managed"]>;
 
-/** Restarts the standbys first, and then the primary, whose role moves once. `only` may be empty. */
+/** Restarts the standbys, and then the primary. An empty `only` selects all copies. */
 export function planRestart(situation: Situation, only: readonly NodeName[]): Plan {
   const { nodes, copies } = situation;
   const primary = primaryOf(situation);

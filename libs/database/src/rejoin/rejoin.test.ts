@@ -58,7 +58,7 @@ class Node {
   said: string[] = [];
   calls: string[] = [];
 
-  /** What a call has done when it is cut short. */
+  /** The partial effect of a call that is cut short. */
   begin({ name }: Call): void {
     if (name === "download") this.download = this.fetched("partial");
     if (name === "runRewind") this.data = this.fetched("torn");

@@ -14,7 +14,7 @@ import { type StepInput, type StepResult, awaitNone, fail } from "./step.ts";
 
 type Input = StepInput<RestoreJob>;
 
-export const RECOVERY_MS: number = 7 * 86_400_000;
+const RECOVERY_MS = 7 * 86_400_000;
 const PROMOTION_MS = 600_000;
 /** The agent's judgements of the data that the backup has replaced. */
 const MARKS = ["stray", "forked", "gap", "identity"];

@@ -9,7 +9,7 @@ import { type StepInput, type StepResult, awaitNone, fail } from "./step.ts";
 
 const STOP_MS = 600_000;
 /** A standby may have a long backlog of WAL. */
-export const CATCH_UP_MS = 3_600_000;
+const CATCH_UP_MS = 3_600_000;
 /** Covers two monitors of the primary, which give a new standby its score. */
 const SPARE_MS = 120_000;
 

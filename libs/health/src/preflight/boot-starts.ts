@@ -29,7 +29,7 @@ type Machine = Pick<DeviceReport, "node" | "bootStarts">;
 
 const MOUNT_PARAMETERS = ["device", "directory", "fstype", "options", "run_fsck", "force_clones"];
 const DEBIAN_POSTGRESQL = /config_file=\/etc\/(postgresql\/\d+\/\w[\w.-]*)\/postgresql\.conf/;
-/** A subject's parameter: the directory below /etc whose `start.conf` decides what Debian starts. */
+/** A subject's parameter: the directory below /etc that has the server's `start.conf`. */
 export const DEBIAN_SERVER = "debian-server";
 /** The most causes in one message. */
 const CAUSES_MAX = 3;

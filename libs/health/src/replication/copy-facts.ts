@@ -1,5 +1,5 @@
 /**
- * What a node reports on its copy of a database, beside the position. Nodes of release 0.8.0 report
+ * A node's report on its copy of a database, beside the position. Nodes of release 0.8.0 report
  * none of it. No fact has the value of a setting that could be a secret.
  */
 

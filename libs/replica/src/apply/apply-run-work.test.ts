@@ -18,7 +18,7 @@ const STEP = {
 const WORK = { database: "shop", verb: "create", job: "{}", needs: [], steps: [STEP], undo: [] };
 const TASK = { id: 9, action: "database", nodes: ["n1"] };
 
-/** Of three nodes, n3 is down. */
+/** A cluster of three nodes, in which n3 is down. */
 function cluster(featureLevel: number = DATABASE_RUN_LEVEL) {
   const replica = createReplica(["n1", "n2", "n3"], parseCib(EMPTY).value.cib);
   replica.featureLevel = featureLevel;

@@ -6,7 +6,7 @@ import { ModelSite } from "./model-site.ts";
 
 const NODES = ["n1", "n2", "n3"];
 
-/** Performs the steps from `from` on. Returns the one in which the run halts, or null at its end. */
+/** Performs the steps from `from` on. Returns the step that halts the run, or null. */
 function advance(site, run, steps, from, isCut = () => false) {
   for (let at = from; at < steps.length; at += 1) {
     const result = site.perform({ ...steps[at], facts: run.facts, isCut: () => isCut(steps[at]) });

@@ -15,7 +15,7 @@ interface Surroundings {
   fail(error: unknown): void;
 }
 
-/** What a helper does, unless it is ended first. */
+/** A helper's behaviour, unless it is ended first. */
 export interface Conduct {
   readonly durationMs: number;
   /** The time from SIGTERM to its end. */

@@ -22,7 +22,7 @@ const ANSWER_MS = 30;
 
 export class ReplicatedCopies {
   readonly faults: Map<NodeName, CopyFault> = new Map();
-  /** What a node reports on its copy of the database `db`, whether that runs or not. */
+  /** A node's report on its copy of the database `db`, whether that runs or not. */
   readonly facts: Map<NodeName, CopyFacts> = new Map();
   questions = 0;
   readonly #world: Surroundings;

@@ -13,7 +13,7 @@ import { WORK_LIMITS } from "@quorate/replica";
 import { type HookPaths, awaitHook, endHook, lastHookId, startHook } from "./detached-hook.ts";
 import { lastLine, masked, oneLine, tailOf } from "./shown-output.ts";
 
-/** What both `step` and `inspect` need to know about this node. */
+/** The facts about this node that both `step` and `inspect` need. */
 export interface HelperSite {
   readonly node: NodeName;
   /** Null if the installation lacks it. */
