@@ -12,6 +12,8 @@ export interface FileCopy {
   readonly mode: number;
   /** Nodes create the file's directory if only that is missing. */
   readonly makesDirectory: boolean;
+  /** Only these nodes write it. Default: those that write it now, which at first are all. */
+  readonly nodes?: readonly NodeName[];
 }
 
 export interface NodeFileState {
@@ -42,6 +44,7 @@ export interface FileCalls {
     readonly node?: NodeName;
     readonly force?: boolean;
     readonly makesDirectory?: boolean;
+    readonly nodes?: readonly NodeName[];
     readonly dryRun?: boolean;
     readonly by: string;
   }): Promise<FileShared & { readonly node: NodeName }>;
@@ -80,10 +83,13 @@ export function fileCalls(client: FileServiceClient, limits: CallLimits): FileCa
   // These calls wait for the disks of other nodes, and the server bounds that wait
   const limitMs = analysisLimitMs(limits);
   return {
-    pushFile: ({ node = "", force = false, makesDirectory = false, dryRun = false, ...request }) =>
-      unaryCall(client, "pushFile", { ...request, node, force, makesDirectory, dryRun }, limitMs),
+    pushFile({ node = "", force = false, makesDirectory = false, dryRun = false, ...rest }) {
+      const request = { ...rest, node, force, makesDirectory, nodes: rest.nodes ?? [], dryRun };
+      return unaryCall(client, "pushFile", request, limitMs);
+    },
     shareFile({ mustBeWritable = false, dryRun = false, ...request }) {
-      const file = { ...request.file, content: Buffer.from(request.file.content) };
+      const { content, nodes = [] } = request.file;
+      const file = { ...request.file, content: Buffer.from(content), nodes };
       return unaryCall(client, "shareFile", { ...request, file, mustBeWritable, dryRun }, limitMs);
     },
     async listFiles({ paths = [], withoutNodes = false } = {}) {

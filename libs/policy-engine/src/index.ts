@@ -119,6 +119,7 @@ export type { SharedFile, StoredFile } from "./shared-files/stored-file.ts";
 export {
   formatStoredFile,
   overrideFor,
+  isMeantFor,
   sharedFiles,
   withPush,
   withRestore,

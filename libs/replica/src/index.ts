@@ -109,6 +109,7 @@ export {
   TASK_ACTIONS,
   TASK_OUTCOMES,
   isOpenRun,
+  openRunText,
   runCommand,
   runStatusCommand,
   runTitle,

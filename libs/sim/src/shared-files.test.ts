@@ -1,6 +1,12 @@
 /** Shared files reach a node before its resources start, and no local edit is lost. */
 import { fileDocument } from "@quorate/core";
-import { FileSync, formatStoredFile, sharedFiles, withPush } from "@quorate/policy-engine";
+import {
+  FileSync,
+  fileReportOf,
+  formatStoredFile,
+  sharedFiles,
+  withPush,
+} from "@quorate/policy-engine";
 import { expect, test } from "vitest";
 import { clone, prefer, primitive } from "./directed/scripted-cib.ts";
 import { ScriptedSite, type ScriptedSiteOptions } from "./directed/scripted-site.ts";
@@ -36,10 +42,10 @@ function single(options: Partial<ScriptedSiteOptions> = {}) {
 function sharing(site: ScriptedSite) {
   const other = site.nodes.findLast((node) => node !== site.dc)!;
   const content = () => other.disk.files.contents.get(PATH);
-  function push(text: string, waitMs = 5_000): void {
+  function push(text: string, waitMs = 5_000, nodes: string[] = []): void {
     const present = sharedFiles(site.dc!.engine!.replica).get(PATH);
     const pushed = { owner: "root", group: "root", mode: 0, makesDirectory: false, content: text };
-    const stored = formatStoredFile(withPush(present, pushed, text));
+    const stored = formatStoredFile(withPush(present, { ...pushed, nodes }, text));
     const expected = present?.version ?? 0;
     site.send({ kind: "document", name: fileDocument(PATH), expected, text: stored });
     site.run(waitMs);
@@ -70,6 +76,17 @@ test("a node that was off writes only the last version, before its first probe",
   );
   site.need("the start", () => site.on("shop").length === 3);
   expect([...found]).toEqual(["third"]);
+});
+
+test("a node keeps its own file until a push names that node", () => {
+  const { site, other, content, push } = shop();
+  other.disk.files.contents.set(PATH, "its own");
+  push("first", 5_000, [site.dc!.name]);
+  push("second");
+  expect([site.dc!.disk.files.contents.get(PATH), content()]).toEqual(["second", "its own"]);
+  expect(fileReportOf(site.dc!.engine!.replica.cib, other.name)?.lacking).toBe(0);
+  push("second", 5_000, [site.dc!.name, other.name]);
+  expect(content()).toBe("second");
 });
 
 test("a crash just after a rename does not turn the node's own write into a conflict", () => {

@@ -1,7 +1,7 @@
 /** Builds the list of steps of a run. */
 import type { NodeName } from "@quorate/core";
+import type { PlannedStep, Work } from "@quorate/replica";
 import type { Job } from "../job.ts";
-import type { PlannedStep, Work } from "../work.ts";
 
 export type Plan =
   | { readonly kind: "work"; readonly work: Work; readonly notes: readonly string[] }

@@ -10,7 +10,7 @@ import {
   NO_FILE,
   decideFile,
 } from "./file-decision.ts";
-import { type SharedFile, overrideFor } from "./stored-file.ts";
+import { type SharedFile, isMeantFor, overrideFor } from "./stored-file.ts";
 
 /** Receives a value, or a reason that has no file content in it. Is called once, and later. */
 export type OnResult<T> = (result: Result<T, string>) => void;
@@ -73,6 +73,7 @@ export class FileWriter {
   }
 
   *#update(file: SharedFile, cluster: string | null): Work<FileState | null> {
+    if (!isMeantFor(file, this.#node)) return { ...current(""), hasHadShared: false };
     const ports = this.#ports;
     const source = { override: overrideFor(file, this.#node), cluster };
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {

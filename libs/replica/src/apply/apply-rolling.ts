@@ -9,8 +9,7 @@ import {
   type RunBasis,
   type RunChange,
   isOpenRun,
-  runStatusCommand,
-  runTitle,
+  openRunText,
 } from "../state/rolling-run.ts";
 import {
   begunWork,
@@ -75,10 +74,8 @@ function started(
   { id, by, atMs }: { readonly id: LogIndex; readonly by: string; readonly atMs: WallMs },
 ): RollingRun | Refusal {
   const last = replica.run;
-  if (last !== null && isOpenRun(last)) {
-    const message = `the ${runTitle(last)} that ${last.by} started has not ended: see \`${runStatusCommand(last)}\``;
-    return { code: "QUORATE_EXISTS", message };
-  }
+  if (last !== null && isOpenRun(last))
+    return { code: "QUORATE_EXISTS", message: openRunText(last) };
   if ((kind === "database") !== (work !== undefined))
     return { code: "QUORATE_USAGE", message: "a database run needs work, and no other has any" };
   const refusal = work && refusalOfWork(replica, work);

@@ -188,6 +188,12 @@ export function runTitle(run: Pick<RollingRun, "kind"> & { readonly work?: Work 
   return kind === "drill" ? "drill" : "rolling reboot";
 }
 
+/** Returns the refusal of other work while this run is open. */
+export function openRunText(run: Parameters<typeof runTitle>[0] & Pick<RollingRun, "by">): string {
+  const advice = `see \`${runStatusCommand(run)}\``;
+  return `the ${runTitle(run)} that ${run.by} started has not ended: ${advice}`;
+}
+
 /** Returns the command whose subcommands control the run. */
 export function runCommand({ kind }: Pick<RollingRun, "kind">): string {
   return `quorate ${kind === "reboot" ? "rolling" : kind}`;

@@ -1,6 +1,6 @@
 /**
  * The work of a database run: steps that a command has planned, and that the nodes' helpers carry
- * out in order. `Work` and `PlannedStep` have the shape of those in @quorate/database.
+ * out in order (ADR 0056).
  */
 import type { LogIndex, NodeName, ResourceId } from "@quorate/core";
 

@@ -10,13 +10,13 @@ import {
   type Host,
   type Job,
   type SourceSurvey,
-  type Work,
   debianServer,
   parseRecord,
   performCall,
   planCreate,
   runStep,
 } from "@quorate/database";
+import type { Work } from "@quorate/replica";
 import { Violation } from "../checks/violation.ts";
 import { DEFAULT_CLUSTER, DEFAULT_SERVER, ModelMachine } from "./model-machine.ts";
 
@@ -243,6 +243,7 @@ export class ModelSite {
       forgetRecoveryTargets: unused,
       cleanUp: unused,
       readShared: unused,
+      redirectShared: unused,
       fetchShared: unused,
     };
   }

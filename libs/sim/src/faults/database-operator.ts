@@ -3,12 +3,12 @@
  * faults, the last run is resumed or aborted, and must then end without force.
  */
 import type { BootId, NodeName, Prng } from "@quorate/core";
-import type { Work } from "@quorate/database";
 import { DEFAULT_RUN_OPTIONS, type HelperResult } from "@quorate/policy-engine";
 import {
   type PlannedStep,
   type RollingRun,
   type RunChange,
+  type Work,
   isOpenRun,
   nodesOfWork,
 } from "@quorate/replica";

@@ -58,8 +58,16 @@ export function clusterCalls(parts: ClusterParts): Performers<Cluster> {
     },
     async share(files, nodes) {
       const known = await client.listFiles({ withoutNodes: true });
-      await Promise.all(files.map((file) => shareOne(parts, file, known)));
+      await Promise.all(files.map((file) => shareOne(parts, { ...file, nodes }, known)));
       await spread(client, { paths: files.map(({ path }) => path), nodes });
+    },
+    async redirectShared(directory, nodes) {
+      for (const path of await sharedIn(directory)) {
+        await retryStale(async () => {
+          const { file, version: expected } = await client.readFile({ path });
+          await client.shareFile({ file: { ...file!, nodes }, expected, by: BY });
+        });
+      }
     },
     fetchShared: async (directory) =>
       spread(client, { paths: await sharedIn(directory), nodes: [node] }),
@@ -85,15 +93,15 @@ export async function replicationPassword({ client, job }: ClusterParts): Promis
 
 async function shareOne(
   { client, job }: ClusterParts,
-  { path, text }: SharedText,
+  { path, text, nodes }: SharedText & { readonly nodes: readonly NodeName[] },
   known: readonly ListedFile[],
 ): Promise<FileShared> {
-  if (text === undefined) return client.pushFile({ path, force: true, by: BY });
+  if (text === undefined) return client.pushFile({ path, nodes, force: true, by: BY });
   const { owner } = job.server;
   const content = Buffer.from(text, "latin1");
   const file = { path, content, owner, group: owner, mode: FILE_MODE, makesDirectory: false };
   const expected = known.find((one) => one.path === path)?.version ?? 0;
-  return client.shareFile({ file, expected, by: BY });
+  return client.shareFile({ file: { ...file, nodes }, expected, by: BY });
 }
 
 /** A node keeps the file that it replaces here. */

@@ -7,6 +7,7 @@ import {
   type StoredFile,
   contentRefusal,
   formatStoredFile,
+  isMeantFor,
   sharedFiles,
   withPush,
   withRestore,
@@ -85,7 +86,8 @@ async function push(
   if (makesDirectory && reliesOnDirectory)
     throw refusal(path, `${RELIES_ON_DIRECTORY}. Run: chmod go= ${path}`);
   const expected = present?.version ?? 0;
-  return { ...(await commit(parts, { ...file, makesDirectory }, { expected, by, dryRun })), node };
+  const pushed = { ...file, makesDirectory, nodes: request.nodes };
+  return { ...(await commit(parts, pushed, { expected, by, dryRun })), node };
 }
 
 async function share(
@@ -161,10 +163,11 @@ async function read(
   { path, node }: Request<"readFile">,
 ): Promise<{ readonly file: FileCopyProto | null; readonly version: number }> {
   requireSharing(parts, "file");
-  const { version, content, owner, group, mode, makesDirectory } = await requireFile(parts, path);
+  const { version, ...shared } = await requireFile(parts, path);
   if (node === "") {
-    const bytes = Buffer.from(content, "base64");
-    return { file: { path, content: bytes, owner, group, mode, makesDirectory }, version };
+    const { owner, group, mode, makesDirectory, nodes } = shared;
+    const content = Buffer.from(shared.content, "base64");
+    return { file: { path, content, owner, group, mode, makesDirectory, nodes }, version };
   }
   const { file, failure } = await askForCopy(parts, node, path);
   if (failure === "") return { file, version };
@@ -191,11 +194,13 @@ async function list(
       return { node, states, otherwise: isUp ? "unknown" : "offline" };
     }),
   );
-  return files.map(({ path, version, owner, group, mode }) => {
-    const nodes = answers.map(
-      ({ node, states, otherwise: state }) =>
-        states?.get(path) ?? { node, state, detail: "", kept: "" },
-    );
+  return files.map(({ path, version, owner, group, mode, ...file }) => {
+    const nodes = answers
+      .filter(({ node }) => isMeantFor(file, node))
+      .map(
+        ({ node, states, otherwise: state }) =>
+          states?.get(path) ?? { node, state, detail: "", kept: "" },
+      );
     return { path, version, owner, group, mode, nodes };
   });
 }

@@ -31,7 +31,7 @@ function install(script: string): void {
 }
 
 function site(signal = new AbortController().signal) {
-  const places = { socket: "unix:/socket", secretsDirectory: "/secrets" };
+  const places = { socket: "unix:/socket" };
   const program = { program: join(dir, "helper"), env: { PATH: process.env["PATH"]! } };
   return { node: "n1", ...places, ...program, secrets: () => ["hunter2"], signal };
 }
@@ -71,7 +71,6 @@ test("the helper gets its task in a private file, which is removed afterwards", 
     job: "{}",
     facts: { a: "1" },
     socket: "unix:/socket",
-    secretsDirectory: "/secrets",
     progressFile: join(dir, "run", "progress"),
     resultFile: join(dir, "run", "result.json"),
   });
@@ -148,12 +147,7 @@ test("a helper that is ended while it is being started does not finish", async (
 test("an inspection answers with the output, or with the reason for its failure", async () => {
   const inspect = createInspection(site());
   install(`test "$1" = inspect && cat`);
-  const question = {
-    node: "n1",
-    request: "q",
-    socket: "unix:/socket",
-    secretsDirectory: "/secrets",
-  };
+  const question = { node: "n1", request: "q" };
   const answers = await Promise.all(Array.from({ length: 5 }, () => inspect("q")));
   expect(JSON.parse(answers[3]!.answer!)).toEqual(question);
   expect(answers[4]).toMatchObject({ answer: null, error: expect.stringContaining("already") });

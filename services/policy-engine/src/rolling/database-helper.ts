@@ -21,7 +21,6 @@ export interface HelperSite {
   readonly env: Record<string, string>;
   /** The client address of this policy-engine. */
   readonly socket: string;
-  readonly secretsDirectory: string;
   /** Returns the texts to mask in the helper's output. */
   readonly secrets: () => readonly string[];
   /** Ends the wait for a helper. The helper itself continues. */
@@ -39,7 +38,7 @@ const PROGRESS_POLL_MS = 500;
 const PROGRESS_LENGTH_MAX = 100;
 
 export function createHelperPorts(parts: HelperParts): HelperPorts {
-  const { node, program, socket, secretsDirectory, paths, hasOwnScope, signal } = parts;
+  const { node, program, socket, paths, hasOwnScope, signal } = parts;
   const taskFile = join(paths.run, "task.json");
   const stampFile = join(paths.run, "run-started");
   const progressFile = join(paths.run, "progress");
@@ -52,7 +51,7 @@ export function createHelperPorts(parts: HelperParts): HelperPorts {
     await awaitHook(paths, id, signal);
     await rm(paths.run, { recursive: true, force: true });
     await mkdir(paths.run, { mode: 0o700 });
-    const places = { socket, secretsDirectory, progressFile, resultFile };
+    const places = { socket, progressFile, resultFile };
     const task = JSON.stringify({ runId, action, node, job, facts, ...places });
     await writeFile(taskFile, task, { mode: 0o600 });
     await writeFile(stampFile, String(order.runStartedAtMs));

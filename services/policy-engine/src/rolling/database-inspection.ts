@@ -12,7 +12,7 @@ const RUNNING_MAX = 4;
 export type Inspect = (request: string) => Promise<DatabaseAnswerProto>;
 
 export function createInspection(site: HelperSite): Inspect {
-  const { node, program, env, socket, secretsDirectory, signal } = site;
+  const { node, program, env, signal } = site;
   const refusal = (error: string): DatabaseAnswerProto => ({ node, answer: null, error });
   let running = 0;
   return async (request) => {
@@ -25,7 +25,7 @@ export function createInspection(site: HelperSite): Inspect {
       args: ["inspect"],
       env,
       cwd: "/",
-      stdin: JSON.stringify({ node, request, socket, secretsDirectory }),
+      stdin: JSON.stringify({ node, request }),
       timeoutMs: INSPECTION_TIMEOUT_MS,
       outputLimit: ANSWER_LENGTH_MAX + 1,
       resetsPriority: true,

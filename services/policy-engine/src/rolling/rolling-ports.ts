@@ -18,7 +18,6 @@ import {
   serviceAddress,
   systemdPower,
 } from "@quorate/runtime";
-import { sharedSecretsDirectory } from "@quorate/runtime/input";
 import type { Analyst } from "../analysis/analyst.ts";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import type { StartOptions } from "../startup/start-options.ts";
@@ -56,7 +55,6 @@ export function helperSite({ config, shutdown }: StartOptions): HelperSite {
     // The launcher needs a Node.js, which not every installation brings with it
     env: { PATH: `${HOOK_PATH}:${dirname(process.execPath)}` },
     socket: serviceAddress(config.paths.run, "policy-engine"),
-    secretsDirectory: sharedSecretsDirectory(config.paths.data),
     secrets: () => secretsOfNode(config),
     signal: ending.signal,
   };

@@ -23,7 +23,7 @@ import {
   isOpenRun,
   nodesOfWork,
   refusalOfWork,
-  runStatusCommand,
+  openRunText,
   runTitle,
 } from "@quorate/replica";
 import { type Clock, type Logger, type RpcService, rpcHandler } from "@quorate/runtime";
@@ -195,8 +195,7 @@ async function planOf(parts: RollingServiceParts, asked: RunRequest): Promise<Ru
 
 function refusalOf({ replica, report }: RollingServiceParts["engine"]): string | null {
   const { run } = replica;
-  if (run !== null && isOpenRun(run))
-    return `the ${runTitle(run)} that ${run.by} started has not ended: see \`${runStatusCommand(run)}\``;
+  if (run !== null && isOpenRun(run)) return openRunText(run);
   if (workingNodes(replica).length < 2) return "a rolling run needs at least two nodes";
   const shortfall = firstShortfall(replica, unreachableNodes(replica, report));
   return shortfall === null ? null : `all nodes must be up: wait for ${shortfall}`;

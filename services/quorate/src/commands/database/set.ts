@@ -150,7 +150,7 @@ async function editRules(client: QuorateClient, database: Database, rules: strin
 /** Returns a line for each node that lacks a file. */
 async function share(
   cli: Cli,
-  { server: { owner } }: Database,
+  { server: { owner }, managed }: Database,
   edits: readonly Edit[],
   nodes: readonly NodeName[],
 ): Promise<string[]> {
@@ -159,7 +159,8 @@ async function share(
     const { group = owner, version: expected = 0 } = shared ?? {};
     const content = Buffer.from(text, "latin1");
     const file = { path, content, owner, group, mode: FILE_MODE, makesDirectory: false };
-    await client.shareFile({ file, expected, by: cli.environment.user });
+    const by = cli.environment.user;
+    await client.shareFile({ file: { ...file, nodes: managed?.nodes ?? [] }, expected, by });
   }
   const files = await client.listFiles({ paths: edits.map(({ path }) => path) });
   return files.flatMap((one) =>

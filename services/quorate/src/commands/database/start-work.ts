@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import type { Plan } from "@quorate/database";
-import { isOpenRun, runStatusCommand, runTitle } from "@quorate/replica";
+import { isOpenRun, openRunText, runStatusCommand, runTitle } from "@quorate/replica";
 import type { Command } from "commander";
 import { followRun } from "../rolling/follow-run.ts";
 
@@ -29,8 +29,7 @@ export function refuse(reasons: readonly string[]): never {
 /** The nodes' answers would describe the work of the open run. */
 export async function requireNoRun(cli: Cli): Promise<void> {
   const run = await (await cli.client()).getRun();
-  if (run !== null && isOpenRun(run))
-    refuse([`the ${runTitle(run)} has not ended: see \`${runStatusCommand(run)}\``]);
+  if (run !== null && isOpenRun(run)) refuse([openRunText(run)]);
 }
 
 /** `onStart` is called once the cluster has taken the run. */

@@ -111,6 +111,16 @@ test("--stdin leaves a local edit alone, and a dry run says so", async () => {
   expect([(await pipe("next")).code, text()]).toEqual([1, EDITED]);
 });
 
+test("a file for other nodes is not written here, also after a push that names none", async () => {
+  writeFileSync(path, "stock");
+  await share(FIRST, { nodes: ["n2"] });
+  await share(EDITED);
+  expect([(await root().listFiles())[0]!.nodes, text()]).toEqual([[], "stock"]);
+  expect((await root().readFile({ path })).file?.nodes).toEqual(["n2"]);
+  expect((await push(path)).text).toContain("n1 has never had the shared version");
+  expect([(await shared(FIRST, { nodes: ["n1"] })).state, text()]).toEqual(["current", FIRST]);
+});
+
 test("--stdin --mkdir creates the directory", async () => {
   path = join(folder, "new", "x");
   expect([(await pipe(FIRST, ...OURS, "--mkdir")).code, text()]).toEqual([0, FIRST]);

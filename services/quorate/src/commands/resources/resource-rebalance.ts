@@ -25,7 +25,7 @@ import {
   wouldRevert,
   planTransition,
 } from "@quorate/policy-engine";
-import { isOpenRun, runStatusCommand, runTitle } from "@quorate/replica";
+import { isOpenRun, openRunText } from "@quorate/replica";
 import { type ClusterState, readState } from "@quorate/scheduler";
 import type { Command } from "commander";
 import { dcWorkOf, factsOf, planIntents } from "../../targets/local-host.ts";
@@ -195,9 +195,7 @@ async function refuseOtherWork(client: QuorateClient, cib: Cib, nowMs: number): 
     throw new CommandFailure(EXIT.unsafe, message);
   }
   const run = await client.getRun();
-  if (run === null || !isOpenRun(run)) return;
-  const message = `the ${runTitle(run)} has not ended. See \`${runStatusCommand(run)}\``;
-  throw new CommandFailure(EXIT.unsafe, message);
+  if (run !== null && isOpenRun(run)) throw new CommandFailure(EXIT.unsafe, openRunText(run));
 }
 
 /** Returns a description of each failed operation, by a key that differs for a repetition. */
