@@ -65,13 +65,15 @@ export function testPowerCuts(origin: "new" | "adopted"): void {
       cluster.events.find({ type: "fencing.succeeded", node, after }).length > 0;
     await until(`the fencing of ${node}`, isFenced, WAIT);
     await restorePower(cluster.machine(node));
+    // A node that has just booted still shows the state from before its loss
+    const survivor = NODES.find((one) => one !== node)!;
     const areUp = async (): Promise<boolean> => {
-      const { nodes, votes } = await cluster.status(node);
+      const { nodes, votes } = await cluster.status(survivor);
       return votes.present === NODES.length && nodes.every(({ online }) => online);
     };
     await until("all nodes", areUp, WAIT);
     expect(cluster.fencings()).toEqual([]);
-    return getRun(node);
+    return getRun(survivor);
   }
 
   describe.runIf(HAS_MACHINES)(
