@@ -257,6 +257,30 @@ describe("before a change of role", () => {
     expect(site.on("db", "promoted")).toEqual([other]);
   });
 
+  test.each([
+    ["db_SYNC_STATE", false],
+    ["site-name", true],
+  ])("a change of %s during a switchover repeats the looks: %s", (name, isRepeated) => {
+    const resources = promotable("db") + primitive("address");
+    const constraints = `<rsc_order id="o" first="db-clone" first-action="promote" then="address"
+      then-action="start"/><rsc_colocation id="c" rsc="address" with-rsc="db-clone"
+      with-rsc-role="Promoted" score="INFINITY"/>`;
+    const site = new ScriptedSite({ resources, constraints });
+    site.need("the address", () => site.on("address").length === 1);
+    site.run(5_000);
+    const standby = ["n1", "n2", "n3"].find((node) => !site.on("address").includes(node));
+    site.calls.length = 0;
+    site.takesMs = ({ task }) => (task === "promote" ? 2_000 : 50);
+    const move = `id="move" rsc="db-clone" role="Promoted" node="${standby}" score="INFINITY"`;
+    site.modify("constraints", `<constraints><rsc_location ${move}/></constraints>`);
+    site.need("the promotion", () => site.calls.some(({ task }) => task === "promote"));
+    const count = looksOf(site).length;
+    const pair = `<nvpair id="note" name="${name}" value="2"/>`;
+    site.modify("crm_config", `<cluster_property_set id="notes">${pair}</cluster_property_set>`);
+    site.need("the move", () => site.on("address").includes(standby));
+    expect(looksOf(site).length > count).toBe(isRepeated);
+  });
+
   test("a running instance gets its recurring monitor, never a probe", () => {
     const { site, primary } = database();
     site.node(primary).powerOff();

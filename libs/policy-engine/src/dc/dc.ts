@@ -8,7 +8,7 @@
  * entry is applied. `#advance` runs after every input and calls the parts in view/, transition/ and
  * fencing/. Source: docs/architecture.md; decisions "Authority" and "Recovery".
  */
-import { CLUSTER_STOP_DOCUMENT, type Cib, type DcWork, configurationOf } from "@quorate/cib";
+import { CLUSTER_STOP_DOCUMENT, type Cib, type DcWork } from "@quorate/cib";
 import {
   LOOK_LEVEL,
   type LogIndex,
@@ -52,6 +52,7 @@ import { judgeRestore } from "./view/restored-cluster.ts";
 import { isOtherMachine } from "../node-state/new-boot.ts";
 import { SchedulerTrigger } from "./transition/scheduler-trigger.ts";
 import { withFacts } from "../snapshot/facts.ts";
+import { isClientChange } from "./transition/client-change.ts";
 import { isClusterStopped } from "../node-state/stopped-cluster.ts";
 import { isProblemNote } from "../problems/store-problems-in-attributes.ts";
 import { ATTACHMENT_ATTRIBUTE } from "../node-state/attachment-report.ts";
@@ -409,8 +410,7 @@ export class Dc {
     const before = this.#cibBefore;
     this.#cibBefore = this.#replica.cib;
     this.#transitions.onApplied(command, time);
-    if (configurationOf(before.root) !== configurationOf(this.#replica.cib.root))
-      this.#transitions.onConfigured();
+    if (isClientChange(before, this.#replica.cib)) this.#transitions.onConfigured();
     switch (command.kind) {
       case "view":
         this.#onView(leading, index, command, time);
