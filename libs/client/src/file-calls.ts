@@ -12,13 +12,13 @@ export interface FileCopy {
   readonly mode: number;
   /** Nodes create the file's directory if only that is missing. */
   readonly makesDirectory: boolean;
-  /** Only these nodes write it. Default: those that write it now, which at first are all. */
-  readonly nodes?: readonly NodeName[];
+  /** If set, only the nodes that have a file of this path write it. Once set, it stays. */
+  readonly onlyWith?: string;
 }
 
 export interface NodeFileState {
   readonly node: NodeName;
-  readonly state: "current" | "differs" | "failed" | "offline" | "unknown";
+  readonly state: "current" | "differs" | "failed" | "unused" | "offline" | "unknown";
   /** How the copy differs, or why it cannot be written. Otherwise empty. */
   readonly detail: string;
   /** Where the node has kept the file that its last write replaced. Otherwise empty. */
@@ -44,7 +44,7 @@ export interface FileCalls {
     readonly node?: NodeName;
     readonly force?: boolean;
     readonly makesDirectory?: boolean;
-    readonly nodes?: readonly NodeName[];
+    readonly onlyWith?: string;
     readonly dryRun?: boolean;
     readonly by: string;
   }): Promise<FileShared & { readonly node: NodeName }>;
@@ -84,12 +84,11 @@ export function fileCalls(client: FileServiceClient, limits: CallLimits): FileCa
   const limitMs = analysisLimitMs(limits);
   return {
     pushFile({ node = "", force = false, makesDirectory = false, dryRun = false, ...rest }) {
-      const request = { ...rest, node, force, makesDirectory, nodes: rest.nodes ?? [], dryRun };
+      const request = { onlyWith: "", ...rest, node, force, makesDirectory, dryRun };
       return unaryCall(client, "pushFile", request, limitMs);
     },
     shareFile({ mustBeWritable = false, dryRun = false, ...request }) {
-      const { content, nodes = [] } = request.file;
-      const file = { ...request.file, content: Buffer.from(content), nodes };
+      const file = { onlyWith: "", ...request.file, content: Buffer.from(request.file.content) };
       return unaryCall(client, "shareFile", { ...request, file, mustBeWritable, dryRun }, limitMs);
     },
     async listFiles({ paths = [], withoutNodes = false } = {}) {

@@ -99,13 +99,8 @@ export interface Cluster {
   change(changes: readonly Change[], mode: "check" | "store"): void;
   cleanUp(node: NodeName): void;
   readShared(path: string): string;
-  /**
-   * Shares the files with only these nodes: another may have an unrelated server in the same
-   * directory. Returns when each of them that runs has the files, whatever it had before.
-   */
+  /** Returns when each of these nodes that runs has the files, whatever it had before. */
   share(files: readonly SharedText[], nodes: readonly NodeName[]): void;
-  /** Gives the shared files of a directory to only these nodes. */
-  redirectShared(directory: string, nodes: readonly NodeName[]): void;
   /** Has this node write the shared files of a directory. */
   fetchShared(directory: string): void;
   forgetShared(directory: string): void;

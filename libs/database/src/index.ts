@@ -11,6 +11,7 @@ export {
   SHARED,
   debianServer,
   isSharedName,
+  markerOfCopy,
   namesOf,
   versionOf,
 } from "./layout.ts";

@@ -72,6 +72,11 @@ export function configFile({ configDirectory }: DebianServer, name: string): str
   return `${configDirectory}/${name}`;
 }
 
+/** Only a node with this file gets the shared ones: another may have a server of its own there. */
+export function markerOfCopy({ configDirectory }: Pick<Server, "configDirectory">): string {
+  return `${configDirectory}/${LOCAL.disk}`;
+}
+
 /** True for a path in the configuration directory that the other nodes need too. */
 export function isSharedName(name: string): boolean {
   const isNeeded = /^(?:conf\.d\/)?[^/.][^/]*\.(?:conf|crt|key|pem)$|^environment$/.test(name);

@@ -119,7 +119,6 @@ export type { SharedFile, StoredFile } from "./shared-files/stored-file.ts";
 export {
   formatStoredFile,
   overrideFor,
-  isMeantFor,
   sharedFiles,
   withPush,
   withRestore,

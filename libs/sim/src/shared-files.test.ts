@@ -42,10 +42,10 @@ function single(options: Partial<ScriptedSiteOptions> = {}) {
 function sharing(site: ScriptedSite) {
   const other = site.nodes.findLast((node) => node !== site.dc)!;
   const content = () => other.disk.files.contents.get(PATH);
-  function push(text: string, waitMs = 5_000, nodes: string[] = []): void {
+  function push(text: string, waitMs = 5_000, onlyWith = ""): void {
     const present = sharedFiles(site.dc!.engine!.replica).get(PATH);
     const pushed = { owner: "root", group: "root", mode: 0, makesDirectory: false, content: text };
-    const stored = formatStoredFile(withPush(present, { ...pushed, nodes }, text));
+    const stored = formatStoredFile(withPush(present, { ...pushed, onlyWith }, text));
     const expected = present?.version ?? 0;
     site.send({ kind: "document", name: fileDocument(PATH), expected, text: stored });
     site.run(waitMs);
@@ -78,15 +78,14 @@ test("a node that was off writes only the last version, before its first probe",
   expect([...found]).toEqual(["third"]);
 });
 
-test("a node keeps its own file until a push names that node", () => {
+test("a node that is not meant to have a file keeps its own, and lacks nothing", () => {
   const { site, other, content, push } = shop();
   other.disk.files.contents.set(PATH, "its own");
-  push("first", 5_000, [site.dc!.name]);
+  site.dc!.disk.files.contents.set("/etc/marker", "");
+  push("first", 5_000, "/etc/marker");
   push("second");
   expect([site.dc!.disk.files.contents.get(PATH), content()]).toEqual(["second", "its own"]);
   expect(fileReportOf(site.dc!.engine!.replica.cib, other.name)?.lacking).toBe(0);
-  push("second", 5_000, [site.dc!.name, other.name]);
-  expect(content()).toBe("second");
 });
 
 test("a crash just after a rename does not turn the node's own write into a conflict", () => {

@@ -23,10 +23,9 @@ type NodeJob = AddNodeJob | RemoveNodeJob;
 const RECORD_MS = 120_000;
 
 export function* copyToNewNode(input: StepInput<AddNodeJob>): Task<StepResult> {
-  const { server, nodes } = input.job;
+  const { server } = input.job;
   yield* awaitStopped([input.node]);
   const { text: displaced } = yield* prepareNode(input);
-  yield* host.redirectShared(server.configDirectory, nodes);
   yield* host.fetchShared(server.configDirectory);
   const { system } = (yield* host.readDefinition()).record;
   const old = (yield* hasOwnData(input)) ? null : yield* host.readControl(server.dataDirectory);
@@ -57,7 +56,6 @@ export function* excludeNode({ job }: StepInput<NodeJob>): Task<StepResult> {
   yield* host.change(replacePlacement({ ...job, nodes }), "store");
   yield* awaitStopped([job.node]);
   yield* setStandbyNames(job, nodes);
-  yield* host.redirectShared(job.server.configDirectory, nodes);
   return { text: `took ${job.node} out of the database, and left its files` };
 }
 

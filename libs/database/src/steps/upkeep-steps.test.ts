@@ -71,7 +71,6 @@ class Site {
       change: (changes) => changes.forEach((one) => this.apply(one)),
       readShared: () => this.shared,
       share: ([{ text }]) => void (this.shared = text),
-      redirectShared: (_directory, nodes) => void (this.receivers = nodes),
       isRunning: () => this.isRecovering || this.roles[node] !== "stopped",
       reload: () => node === "n1" && (this.loaded = this.shared),
       read: (path) => this.files.get(path) ?? null,
@@ -112,7 +111,6 @@ describe("remove-node", () => {
     const { job, steps } = plan(site);
     await site.run(job, steps);
     expect(site.record.standbys).toBe("n2");
-    expect(site.receivers).toEqual(["n1", "n2"]);
   });
 
   test.each([

@@ -35,11 +35,7 @@ function node() {
   });
   function apply(content: string | null): void {
     replica.applied += 1;
-    const file = withPush(
-      undefined,
-      { owner: "root", group: "root", mode: 0, nodes: [], content },
-      "id",
-    );
+    const file = withPush(undefined, { owner: "root", group: "root", mode: 0, content }, "id");
     const document = { version: replica.applied, text: formatStoredFile(file) };
     if (content === null) replica.documents.clear();
     else replica.documents.set(fileDocument(PATH), document);

@@ -177,7 +177,7 @@ export class FileSync {
 
   #lacking(): readonly (readonly [string, CheckedFile])[] {
     return [...this.#states]
-      .filter(([, { state }]) => state !== "current")
+      .filter(([, { state }]) => state === "differs" || state === "failed")
       .toSorted(([a], [b]) => (a < b ? -1 : 1));
   }
 

@@ -10,7 +10,7 @@ import {
   NO_FILE,
   decideFile,
 } from "./file-decision.ts";
-import { type SharedFile, isMeantFor, overrideFor } from "./stored-file.ts";
+import { type SharedFile, overrideFor } from "./stored-file.ts";
 
 /** Receives a value, or a reason that has no file content in it. Is called once, and later. */
 export type OnResult<T> = (result: Result<T, string>) => void;
@@ -20,8 +20,8 @@ export type FileRecords = ReadonlyMap<string, FileRecord>;
 export interface WriterPorts {
   /** Answers once the replica has every change that was committed before the call. */
   catchUp(onDone: OnResult<null>): void;
-  /** Fails for a refused file too. */
-  compare(file: SharedFile, onDone: OnResult<Comparison>): void;
+  /** Fails for a refused file too. Answers null if this node lacks the file `onlyWith`. */
+  compare(file: SharedFile, onDone: OnResult<Comparison | null>): void;
   /** Durably copies the local file. Answers with the copy's path, or null if it is not `found`. */
   keep(file: SharedFile, found: Fingerprint, onDone: OnResult<string | null>): void;
   /** Replaces the local file atomically and durably. Answers false if it is not `found`. */
@@ -31,7 +31,7 @@ export interface WriterPorts {
 }
 
 export interface FileState {
-  readonly state: "current" | "differs" | "failed";
+  readonly state: "current" | "differs" | "failed" | "unused";
   /** `changed` or `deleted` if it differs, and the reason if it has failed. */
   readonly detail: string;
   readonly kept: string;
@@ -73,14 +73,16 @@ export class FileWriter {
   }
 
   *#update(file: SharedFile, cluster: string | null): Work<FileState | null> {
-    if (!isMeantFor(file, this.#node)) return { ...current(""), hasHadShared: false };
     const ports = this.#ports;
     const source = { override: overrideFor(file, this.#node), cluster };
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       this.#records ??= yield* ask<FileRecords>((onDone) => ports.readRecords(onDone));
       const record = this.#records.get(file.path);
-      const { wanted, found } = yield* ask<Comparison>((onDone) => ports.compare(file, onDone));
-      const decision = decideFile({ wanted, found }, source, record);
+      const comparison = yield* ask<Comparison | null>((onDone) => ports.compare(file, onDone));
+      if (comparison === null)
+        return { state: "unused", detail: "", kept: "", hasHadShared: false };
+      const { wanted, found } = comparison;
+      const decision = decideFile(comparison, source, record);
       const keptBefore = record?.override === source.override ? (record.kept ?? "") : "";
       if (decision === "conflict") {
         const detail = found === NO_FILE ? "deleted" : "changed";

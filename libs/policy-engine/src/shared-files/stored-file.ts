@@ -10,8 +10,8 @@ export interface StoredFile {
   readonly group: string;
   readonly mode: number;
   readonly makesDirectory: boolean;
-  /** The nodes that write it. Empty for all. */
-  readonly nodes: readonly NodeName[];
+  /** If not empty, only the nodes that have a file of this path write it. */
+  readonly onlyWith?: string;
   /** A random id, which is new after a first push and after a restore on all nodes. */
   readonly override: string;
   /** The random id of each node's last restore since then. */
@@ -28,8 +28,8 @@ export interface SharedFile extends StoredFile {
 const parsed = new WeakMap<StoredDocument, SharedFile | null>();
 
 export function formatStoredFile(file: StoredFile): string {
-  const { owner, group, mode, makesDirectory, nodes, override, nodeOverrides, content } = file;
-  const header = { owner, group, mode, makesDirectory, nodes, override, nodeOverrides };
+  const { owner, group, mode, makesDirectory, onlyWith, override, nodeOverrides, content } = file;
+  const header = { owner, group, mode, makesDirectory, onlyWith, override, nodeOverrides };
   return `${JSON.stringify(header)}\n${content}`;
 }
 
@@ -46,10 +46,6 @@ export function sharedFiles({
   return files;
 }
 
-export function isMeantFor({ nodes }: Pick<StoredFile, "nodes">, node: NodeName): boolean {
-  return nodes.length === 0 || nodes.includes(node);
-}
-
 /** A node may replace a differing file once for each value of this id. */
 export function overrideFor({ override, nodeOverrides }: StoredFile, node: NodeName): string {
   return Object.hasOwn(nodeOverrides, node) ? nodeOverrides[node]! : override;
@@ -61,28 +57,25 @@ export function withRestore(file: StoredFile, node: NodeName | null, id: string)
   return { ...file, nodeOverrides: { ...file.nodeOverrides, [node]: id } };
 }
 
-/**
- * Returns the file after a push. One that names no nodes keeps the present ones. `id` must be new,
- * and is used only by a first push.
- */
+/** Returns the file after a push. `id` must be new, and is used only by a first push. */
 export function withPush(
   present: StoredFile | undefined,
   pushed: Omit<StoredFile, "override" | "nodeOverrides">,
   id: string,
 ): StoredFile {
   const { override = id, nodeOverrides = {} } = present ?? {};
-  const nodes = pushed.nodes.length > 0 ? pushed.nodes.toSorted() : (present?.nodes ?? []);
-  return { ...pushed, nodes, override, nodeOverrides };
+  const onlyWith = pushed.onlyWith || (present?.onlyWith ?? "");
+  return { ...pushed, onlyWith, override, nodeOverrides };
 }
 
 function parse(path: string, { version, text }: StoredDocument): SharedFile | null {
   const end = text.indexOf("\n");
   try {
     const header = JSON.parse(text.slice(0, end)) as Omit<StoredFile, "content">;
-    const { owner, group, override, mode, nodes = [], nodeOverrides } = header;
+    const { owner, group, override, mode, nodeOverrides } = header;
     const hasNames = [owner, group, override].every((one) => typeof one === "string");
     if (end < 0 || !hasNames || typeof mode !== "number" || !nodeOverrides) return null;
-    return { ...header, nodes, path, version, content: text.slice(end + 1) };
+    return { ...header, path, version, content: text.slice(end + 1) };
   } catch {
     return null;
   }

@@ -53,6 +53,7 @@ export interface FileOperations {
     readonly path: string;
     readonly others: readonly string[];
   };
+  exists(path: string): boolean;
   read(path: string): FoundFile | null;
   /** Changes nothing, and fails if the file could not be written. */
   check(file: WantedFile): Pick<FoundFile, "reliesOnDirectory">;
@@ -81,6 +82,8 @@ export const FILE_OPERATIONS: FileOperations = {
     path: join(resolveLinks(dirname(path), requireOwnLink), basename(path)),
     others: others.map(resolvedIfPossible),
   }),
+
+  exists: (path) => lstatSync(path, { throwIfNoEntry: false }) !== undefined,
 
   read(path) {
     const found = inDirectory({ path: dirname(path), create: false }, (directory) => {

@@ -1,5 +1,5 @@
 /** After the faults, each node must have every shared file, or report a real local change. */
-import { fileReportOf, isMeantFor, overrideFor, sharedFiles } from "@quorate/policy-engine";
+import { fileReportOf, overrideFor, sharedFiles } from "@quorate/policy-engine";
 import type { Replica } from "@quorate/replica";
 import type { World } from "../world.ts";
 
@@ -9,9 +9,7 @@ export function unsettledFile(world: World, replica: Replica): string {
   if (files.length === 0) return "";
   for (const name of world.names.filter((one) => !world.witnesses.includes(one))) {
     const { contents, edits, records } = world.nodes.get(name)!.disk.files;
-    const differing = files.filter(
-      (file) => isMeantFor(file, name) && contents.get(file.path) !== file.content,
-    );
+    const differing = files.filter(({ path, content }) => contents.get(path) !== content);
     const reported = fileReportOf(replica.cib, name)?.paths ?? [];
     if (
       reported.join() !==

@@ -75,7 +75,8 @@ export function filePorts({ node, world, process }: Parts, loop: PolicyLoop): Fi
         answer(error.message);
       }
     },
-    compare({ path, content }, onDone) {
+    compare({ path, content, onlyWith }, onDone) {
+      if (onlyWith && !files.contents.has(onlyWith)) return step(() => ok(null), onDone);
       files.edits.delete(content);
       step(() => ok({ wanted: content, found: contentOf(path) }), onDone);
     },

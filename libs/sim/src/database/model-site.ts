@@ -11,6 +11,7 @@ import {
   type Job,
   type SourceSurvey,
   debianServer,
+  markerOfCopy,
   parseRecord,
   performCall,
   planCreate,
@@ -232,7 +233,8 @@ export class ModelSite {
       share: (files) => {
         for (const { path, text = machine.files.read(path)! } of files) {
           this.shared.set(path, text);
-          for (const one of this.machines.values()) one.files.write(path, text);
+          for (const { files: own } of this.machines.values())
+            if (own.read(markerOfCopy(job.server)) !== null) own.write(path, text);
         }
       },
       forgetShared: () => this.shared.clear(),
@@ -243,7 +245,6 @@ export class ModelSite {
       forgetRecoveryTargets: unused,
       cleanUp: unused,
       readShared: unused,
-      redirectShared: unused,
       fetchShared: unused,
     };
   }

@@ -52,8 +52,7 @@ export function editFiles(world: World, prng: Prng, lastsMs: number): void {
     const id = `override-${++count}`;
     if (draw < 15 || present === undefined) {
       const content = draw % 2 === 0 ? edit(node, path) : `given-${count}`;
-      const nodes = draw === 14 ? world.names.filter((one) => one !== node.name) : [];
-      store(node, path, present, withPush(present, { ...ATTRIBUTES, nodes, content }, id));
+      store(node, path, present, withPush(present, { ...ATTRIBUTES, content }, id));
     } else if (draw < 19) {
       const target = draw < 17 ? null : pick(world.names);
       store(node, path, present, withRestore(present, target, id));

@@ -10,6 +10,7 @@ import {
   type SharedText,
   copyStatuses,
   findDatabases,
+  markerOfCopy,
   namesOf,
   readRecord,
 } from "@quorate/database";
@@ -58,16 +59,8 @@ export function clusterCalls(parts: ClusterParts): Performers<Cluster> {
     },
     async share(files, nodes) {
       const known = await client.listFiles({ withoutNodes: true });
-      await Promise.all(files.map((file) => shareOne(parts, { ...file, nodes }, known)));
+      await Promise.all(files.map((file) => shareOne(parts, file, known)));
       await spread(client, { paths: files.map(({ path }) => path), nodes });
-    },
-    async redirectShared(directory, nodes) {
-      for (const path of await sharedIn(directory)) {
-        await retryStale(async () => {
-          const { file, version: expected } = await client.readFile({ path });
-          await client.shareFile({ file: { ...file!, nodes }, expected, by: BY });
-        });
-      }
     },
     fetchShared: async (directory) =>
       spread(client, { paths: await sharedIn(directory), nodes: [node] }),
@@ -93,15 +86,16 @@ export async function replicationPassword({ client, job }: ClusterParts): Promis
 
 async function shareOne(
   { client, job }: ClusterParts,
-  { path, text, nodes }: SharedText & { readonly nodes: readonly NodeName[] },
+  { path, text }: SharedText,
   known: readonly ListedFile[],
 ): Promise<FileShared> {
-  if (text === undefined) return client.pushFile({ path, nodes, force: true, by: BY });
+  const onlyWith = markerOfCopy(job.server);
+  if (text === undefined) return client.pushFile({ path, onlyWith, force: true, by: BY });
   const { owner } = job.server;
   const content = Buffer.from(text, "latin1");
   const file = { path, content, owner, group: owner, mode: FILE_MODE, makesDirectory: false };
   const expected = known.find((one) => one.path === path)?.version ?? 0;
-  return client.shareFile({ file: { ...file, nodes }, expected, by: BY });
+  return client.shareFile({ file: { ...file, onlyWith }, expected, by: BY });
 }
 
 /** A node keeps the file that it replaces here. */

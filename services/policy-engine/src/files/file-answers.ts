@@ -55,7 +55,7 @@ export async function localFile(
   const tooLarge = contentRefusal({ content, owner: "root", group: "root", mode: 0 });
   if (tooLarge !== null) return failed(tooLarge);
   const bytes = Buffer.from(content, "base64");
-  const file = { path, content: bytes, owner, group, mode, makesDirectory: false, nodes: [] };
+  const file = { path, content: bytes, owner, group, mode, makesDirectory: false, onlyWith: "" };
   const basedOn = state?.hasHadShared ? state.version : 0;
   return { file, failure: "", flaw, basedOn, reliesOnDirectory };
 }

@@ -7,7 +7,6 @@ import {
   type StoredFile,
   contentRefusal,
   formatStoredFile,
-  isMeantFor,
   sharedFiles,
   withPush,
   withRestore,
@@ -86,7 +85,7 @@ async function push(
   if (makesDirectory && reliesOnDirectory)
     throw refusal(path, `${RELIES_ON_DIRECTORY}. Run: chmod go= ${path}`);
   const expected = present?.version ?? 0;
-  const pushed = { ...file, makesDirectory, nodes: request.nodes };
+  const pushed = { ...file, makesDirectory, onlyWith: request.onlyWith };
   return { ...(await commit(parts, pushed, { expected, by, dryRun })), node };
 }
 
@@ -165,9 +164,9 @@ async function read(
   requireSharing(parts, "file");
   const { version, ...shared } = await requireFile(parts, path);
   if (node === "") {
-    const { owner, group, mode, makesDirectory, nodes } = shared;
+    const { owner, group, mode, makesDirectory, onlyWith = "" } = shared;
     const content = Buffer.from(shared.content, "base64");
-    return { file: { path, content, owner, group, mode, makesDirectory, nodes }, version };
+    return { file: { path, content, owner, group, mode, makesDirectory, onlyWith }, version };
   }
   const { file, failure } = await askForCopy(parts, node, path);
   if (failure === "") return { file, version };
@@ -194,13 +193,11 @@ async function list(
       return { node, states, otherwise: isUp ? "unknown" : "offline" };
     }),
   );
-  return files.map(({ path, version, owner, group, mode, ...file }) => {
-    const nodes = answers
-      .filter(({ node }) => isMeantFor(file, node))
-      .map(
-        ({ node, states, otherwise: state }) =>
-          states?.get(path) ?? { node, state, detail: "", kept: "" },
-      );
+  return files.map(({ path, version, owner, group, mode }) => {
+    const nodes = answers.map(
+      ({ node, states, otherwise: state }) =>
+        states?.get(path) ?? { node, state, detail: "", kept: "" },
+    );
     return { path, version, owner, group, mode, nodes };
   });
 }

@@ -57,7 +57,13 @@ export class LocalFiles {
     return isExposed ? `${RELIES_ON_DIRECTORY}. Use --mode 0600` : null;
   }
 
-  async compare(file: WantedFile): Promise<Result<Comparison, string>> {
+  /** Returns null if this node is not meant to have the file. */
+  async compare(file: SharedFile): Promise<Result<Comparison | null, string>> {
+    if (file.onlyWith) {
+      const isMeant = await this.#access.perform(file.path, "exists", file.onlyWith);
+      if (!isMeant.ok) return isMeant;
+      if (!isMeant.value) return ok(null);
+    }
     const wanted = await this.#admit(file);
     if (!wanted.ok) return wanted;
     const result = await this.#access.perform(file.path, "compare", wanted.value);

@@ -69,8 +69,8 @@ export function sharedItemInstructions({ secrets, files }: SharedItems): readonl
   };
   return [
     ...secrets.map(({ name, value }) => instruction("secret", { name }, value)),
-    ...files.map(({ path, owner, group, mode, makesDirectory, nodes, content }) =>
-      instruction("file", { path, owner, group, mode, makesDirectory, nodes }, content),
+    ...files.map(({ path, owner, group, mode, makesDirectory, onlyWith, content }) =>
+      instruction("file", { path, owner, group, mode, makesDirectory, onlyWith }, content),
     ),
   ];
 }
@@ -207,8 +207,7 @@ function isSecret(one: { name?: unknown; value: string }): one is SharedItems["s
 }
 
 function isFile(one: Partial<FileCopy>): one is FileCopy {
-  const { nodes = [] } = one;
-  const names = [one.path, one.owner, one.group, ...(Array.isArray(nodes) ? nodes : [null])];
+  const names = [one.path, one.owner, one.group, one.onlyWith ?? ""];
   const hasNames = names.every((name) => typeof name === "string");
   return hasNames && Number.isInteger(one.mode) && typeof one.makesDirectory === "boolean";
 }

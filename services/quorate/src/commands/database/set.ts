@@ -14,6 +14,7 @@ import {
   type Database,
   type Reloaded,
   SHARED,
+  markerOfCopy,
   parseSettings,
   splitRules,
   withSettings,
@@ -159,8 +160,8 @@ async function share(
     const { group = owner, version: expected = 0 } = shared ?? {};
     const content = Buffer.from(text, "latin1");
     const file = { path, content, owner, group, mode: FILE_MODE, makesDirectory: false };
-    const by = cli.environment.user;
-    await client.shareFile({ file: { ...file, nodes: managed?.nodes ?? [] }, expected, by });
+    const onlyWith = managed === null ? "" : markerOfCopy(managed.server);
+    await client.shareFile({ file: { ...file, onlyWith }, expected, by: cli.environment.user });
   }
   const files = await client.listFiles({ paths: edits.map(({ path }) => path) });
   return files.flatMap((one) =>

@@ -35,7 +35,7 @@ export async function diffFiles(cli: Cli, { paths, node, outputAs }: DiffRequest
     if (node !== undefined) differences.push(...(await compare(client, shared, node)));
     for (const { node: name, state, detail } of node === undefined ? nodes : []) {
       if (state === "differs") differences.push(...(await compare(client, shared, name)));
-      else if (state !== "current")
+      else if (state !== "current" && state !== "unused")
         unchecked.push(`${path} was not compared on ${name}: ${detail || "it does not answer"}`);
     }
   }

@@ -111,14 +111,15 @@ test("--stdin leaves a local edit alone, and a dry run says so", async () => {
   expect([(await pipe("next")).code, text()]).toEqual([1, EDITED]);
 });
 
-test("a file for other nodes is not written here, also after a push that names none", async () => {
+test("a file with `onlyWith` is written only once that file exists, also after a push", async () => {
+  const onlyWith = join(folder, "marker");
   writeFileSync(path, "stock");
-  await share(FIRST, { nodes: ["n2"] });
-  await share(EDITED);
-  expect([(await root().listFiles())[0]!.nodes, text()]).toEqual([[], "stock"]);
-  expect((await root().readFile({ path })).file?.nodes).toEqual(["n2"]);
+  await share(FIRST, { onlyWith });
+  expect([(await shared(EDITED)).state, text()]).toEqual(["unused", "stock"]);
+  expect((await file("diff")).code).toBe(0);
   expect((await push(path)).text).toContain("n1 has never had the shared version");
-  expect([(await shared(FIRST, { nodes: ["n1"] })).state, text()]).toEqual(["current", FIRST]);
+  writeFileSync(onlyWith, "");
+  expect([(await state()).state, text()]).toEqual(["current", EDITED]);
 });
 
 test("--stdin --mkdir creates the directory", async () => {
