@@ -259,7 +259,7 @@ describe("before a change of role", () => {
 
   test.each([
     ["db_SYNC_STATE", false],
-    ["site-name", true],
+    ["master-site", true],
   ])("a change of %s during a switchover repeats the looks: %s", (name, isRepeated) => {
     const resources = promotable("db") + primitive("address");
     const constraints = `<rsc_order id="o" first="db-clone" first-action="promote" then="address"
