@@ -105,7 +105,8 @@ describe.runIf(HAS_MACHINES)("quorate database", { timeout: LIMIT_MS }, () => {
     await followSection("A backup of PostgreSQL", site.cluster.machines);
     const promoted = site.cluster.events.find({ type: "resource.promoted", after });
     expect(promoted.map((event) => event.node === "node1")).toEqual([false, true]);
-    sql("insert into numbers values (2)");
+    // pgBackRest compares whole seconds, and needs a backup that has ended before the target
+    sql("insert into numbers values (2); select pg_sleep(1)");
     const target = sql("select clock_timestamp()");
     sql("insert into numbers values (3)");
 
