@@ -47,6 +47,8 @@ export { BUILT_IN_ROLES } from "./check/check-references.ts";
 export type { CheckOptions } from "./check/check-cib.ts";
 export { findTag, readTags } from "./tags.ts";
 export { digestCib, digestElement } from "./digest.ts";
+export { misreadValues, misreadWarnings } from "./check/misread-values.ts";
+export { misreadingText } from "./options/exact-value.ts";
 export { misspeltMetaName, wrongMetaValue } from "./check/check-options.ts";
 export { effectiveMeta, ownMeta, pathTo } from "./options/effective-meta.ts";
 export {
@@ -136,6 +138,7 @@ export {
   indexElements,
   isMasked,
   keepMaskedValues,
+  isTypedOverMask,
   maskedValueErrors,
 } from "./secrets/masked-values.ts";
 export { nodeAttributeMasker } from "./secrets/node-attributes.ts";

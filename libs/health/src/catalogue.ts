@@ -972,6 +972,14 @@ export const OF_CLUSTER = {
     command: "quorate constraint list",
     legacy: "none",
   },
+  "misread-value": {
+    about: "a stored duration or number is read as another value than it says, such as 1m30s",
+    summary: "{cause}",
+    remedy: "To list all such values, run: {command}",
+    command: "quorate cib verify",
+    accept: "possible",
+    legacy: "none",
+  },
   "ping-cycle": {
     about: "a ping rule places the ping clone, or a resource that it depends on, and is suspended",
     summary: "{cause}",

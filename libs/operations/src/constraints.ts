@@ -104,5 +104,5 @@ function generatedId({ type, style }: AddConstraintIntent, attributes: Attribute
 }
 
 function spelledOut(score: string): string {
-  return score.replace(/^(?:\+|(-))?inf(?:inity)?$/i, "$1INFINITY");
+  return score.trim().replace(/^(?:\+|(-))?inf(?:inity)?$/i, "$1INFINITY");
 }

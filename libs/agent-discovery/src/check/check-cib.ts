@@ -6,8 +6,10 @@ import {
   type XmlElement,
   agentWarnings,
   attribute,
+  configurationOf,
   definitionsOf,
   documentTimeMs,
+  misreadWarnings,
   resourcesOf,
   timeoutWarnings,
 } from "@quorate/cib";
@@ -68,8 +70,10 @@ export async function checkCib(
   const ofAgents = [...ofParameters, ...timeoutWarnings(root, advice)];
   const ofAlerts = live ? await alertAgentWarnings(root) : [];
   const nowMs = documentTimeMs(cib) ?? environment.wallMs();
-  const found = [...issues, ...ofAgents, ...ofAlerts, ...schedulerWarnings(cib, nowMs)];
-  return { cib, issues: found, written: [...written, ...ofParameters] };
+  const ofValues = misreadWarnings(configurationOf(root));
+  const ofScheduler = schedulerWarnings(cib, nowMs);
+  const found = [...issues, ...ofValues, ...ofAgents, ...ofAlerts, ...ofScheduler];
+  return { cib, issues: found, written: [...written, ...ofValues, ...ofParameters] };
 }
 
 /** Validates the CIB against the actions that the locally installed fence agents support. */

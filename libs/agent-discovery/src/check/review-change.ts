@@ -9,6 +9,7 @@ import {
   descendants,
   effectiveMeta,
   memoized,
+  parseIntervalMs,
   isTrue,
   makeCib,
   plainParameters,
@@ -212,19 +213,26 @@ function noMetadataWarning(name: string): Issue {
 
 /** A new resource lacks a monitor if the operations that its agent advises could not be read. */
 function missingMonitorWarnings(before: XmlElement, after: XmlElement): Issue[] {
-  const known = new Set(primitivesOf(before).map((one) => attribute(one, "id")));
-  const added = primitivesOf(after).filter(
-    (one) =>
-      !known.has(attribute(one, "id")) &&
-      attribute(one, "class") !== "stonith" &&
-      attribute(one, "template") === null &&
-      ![...descendants(one)].some(
-        ({ name, attributes }) => name === "op" && attributes["name"] === "monitor",
-      ),
-  );
-  if (added.length === 0) return [];
-  const names = added.map((one) => attribute(one, "id")).join(", ");
+  const lacking = primitivesOf(after).filter((one) => {
+    if (attribute(one, "class") === "stonith" || attribute(one, "template") !== null) return false;
+    const old = resourceNamed(before, idOf(one));
+    // A new monitor without an interval has a warning of its own
+    if (old === null) return monitorsOf(one).length === 0;
+    return monitorsOf(old).some(isRepeated) && !monitorsOf(one).some(isRepeated);
+  });
+  if (lacking.length === 0) return [];
+  const names = lacking.map(idOf).join(", ");
   return [warningOf(`${names}: no monitor, so failures go unnoticed; add op monitor interval=10s`)];
+}
+
+function monitorsOf(primitive: XmlElement): readonly XmlElement[] {
+  return [...descendants(primitive)].filter(
+    ({ name, attributes }) => name === "op" && attributes["name"] === "monitor",
+  );
+}
+
+function isRepeated({ attributes: { interval = "0", enabled = "true" } }: XmlElement): boolean {
+  return parseIntervalMs(interval) > 0 && isTrue(enabled);
 }
 
 function primitivesOf(root: XmlElement): readonly XmlElement[] {

@@ -3,6 +3,7 @@
  * meta-attributes.
  */
 import { editDistance } from "@quorate/core";
+import { misreading, misreadingText } from "../options/exact-value.ts";
 import {
   LEGACY_CLUSTER_OPTIONS,
   LEGACY_META_ATTRIBUTES,
@@ -18,6 +19,7 @@ import {
   type OptionTable,
 } from "../options/option-table.ts";
 import { expectedOption } from "../options/read-option.ts";
+import type { XmlElement } from "../types.ts";
 import { attribute } from "../xml/element.ts";
 import type { IssueList, Position } from "./issue-list.ts";
 
@@ -79,16 +81,22 @@ export interface OptionCheck {
 /** Checks a `cluster_property_set` or `meta_attributes` element. Other elements are ignored. */
 export function checkOptionSet(position: Position, check: OptionCheck): void {
   const { element, above } = position;
-  if (
-    above === null ||
-    (element.name !== "cluster_property_set" && element.name !== "meta_attributes")
-  )
-    return;
-  const names = PARENTS[above.element.name];
+  const names = above === null ? undefined : namesIn(above.element, element);
   if (names === undefined) return;
   for (const pair of element.children) {
     if (pair.name === "nvpair") checkOption({ element: pair, above: position }, names, check);
   }
+}
+
+/** Returns null unless the set of this owner holds options, and the name is one of them. */
+export function optionKind(owner: XmlElement, set: XmlElement, name: string): OptionKind | null {
+  const known = namesIn(owner, set)?.known ?? {};
+  return Object.hasOwn(known, name) ? known[name]!.kind : null;
+}
+
+function namesIn(owner: XmlElement, { name }: XmlElement): Names | undefined {
+  const hasOptions = name === "cluster_property_set" || name === "meta_attributes";
+  return hasOptions ? PARENTS[owner.name] : undefined;
 }
 
 function checkOption(position: Position, names: Names, check: OptionCheck): void {
@@ -121,11 +129,15 @@ export function misspeltMetaName(name: string): string | null {
   return isMisspelt ? unknownName(name, RESOURCE) : null;
 }
 
-/** Returns why the value of a resource's meta attribute cannot be read, or null. */
+/** Returns why the value of a resource's meta attribute is not read as written, or null. */
 export function wrongMetaValue(name: string, value: string): string | null {
   const kind = Object.hasOwn(RESOURCE.known, name) ? RESOURCE.known[name]?.kind : undefined;
   const isDefault = value === "" || value.toLowerCase() === "#default";
-  return kind === undefined || isDefault ? null : wrongValue(RESOURCE, kind, [name, value]);
+  if (kind === undefined || isDefault) return null;
+  const misread = misreading(kind, value);
+  const text =
+    misread && `${name}=${JSON.stringify(value.slice(0, 60))} ${misreadingText(misread)}`;
+  return wrongValue(RESOURCE, kind, [name, value]) ?? text;
 }
 
 function wrongValue(

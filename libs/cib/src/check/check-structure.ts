@@ -78,17 +78,21 @@ function checkAttributes(position: Position, rule: ElementRule, options: Structu
     if (expected.kind === "text") continue;
     const value = attributes[name] ?? "";
     const problem = checkValue(expected.kind, value);
-    if (problem !== null)
-      report(
-        options,
-        position,
-        problem.severity,
-        `${name}=${quote(value)} in <${owner}>: expected ${problem.expected}`,
-      );
+    if (problem === null) continue;
+    const { severity, expected: wanted } = problem;
+    const where =
+      owner === "op" && severity === "warning" ? operationText(position) : `in <${owner}>`;
+    report(options, position, severity, `${name}=${quote(value)} ${where}: expected ${wanted}`);
   }
   for (const name of rule.required)
     if (!Object.hasOwn(attributes, name))
       report(options, position, "error", `<${owner}> lacks the attribute ${name}`);
+}
+
+/** Most operations are typed into a command or a form, whose user has seen no XML. */
+function operationText({ element, above }: Position): string {
+  const resource = above?.above?.element;
+  return `of the ${attribute(element, "name")} of ${resource && attribute(resource, "id")}`;
 }
 
 function checkCount(

@@ -84,7 +84,7 @@ function read({ kind, defaultValue, older = [] }: Option, text: Text): Option["d
 const INT_MAX = 2 ** 31 - 1;
 
 /** Parses an option value. Returns null if the text is not a valid value of the given `kind`. */
-function parseOption(kind: OptionKind, text: string): Option["defaultValue"] {
+export function parseOption(kind: OptionKind, text: string): Option["defaultValue"] {
   if (typeof kind !== "string") return parseWord(text, kind);
   switch (kind) {
     case "text":

@@ -17,7 +17,8 @@ export interface KeptValues {
 /**
  * Replaces each masked value in `element` by the real value from the element with the same name and
  * id in `current`. In a partly masked value, such as a URL, the text around the mask must be
- * unchanged; otherwise an edit could send the password to another host.
+ * unchanged; otherwise an edit could send the password to another host. A new value must not begin
+ * or end with the mask.
  */
 export function keepMaskedValues(element: XmlElement, current: XmlElement | null): KeptValues {
   let index: ReadonlyMap<string, XmlElement> | null = null;
@@ -27,8 +28,14 @@ export function keepMaskedValues(element: XmlElement, current: XmlElement | null
     const key = keyOf(own, parentKey);
     let kept = own;
     for (const name of VALUE_ATTRIBUTES) {
-      if (!isMasked(attribute(own, name) ?? "") && !hasOnlyStars(own, name)) continue;
+      const given = attribute(own, name) ?? "";
+      const isMask = isMasked(given) || hasOnlyStars(own, name);
+      if (!isMask && (current === null || !isTypedOverMask(given))) continue;
       index ??= current === null ? new Map() : indexElements(current);
+      if (!isMask) {
+        if (index.get(key)?.attributes[name] !== given) issues.push(overtypedIssue(own, name));
+        continue;
+      }
       const value = currentValue(own, index.get(key), name);
       if (value === null) issues.push(maskIssue(own, name));
       else kept = withAttribute(kept, name, value);
@@ -50,6 +57,11 @@ export function isMasked(value: string): boolean {
   const probe = "0aZ9probe";
   const { secrets } = maskValue("", value.replaceAll(SECRET_MASK, probe), { isWebhook: true });
   return value === SECRET_MASK || secrets.some((secret) => secret.includes(probe));
+}
+
+/** True for the result of typing into a field that shows the mask. */
+export function isTypedOverMask(value: string): boolean {
+  return value.startsWith(SECRET_MASK) || value.endsWith(SECRET_MASK);
 }
 
 /** Other programs mask a secret with another number of stars, such as crmsh with six. */
@@ -94,14 +106,22 @@ function currentValue(
 }
 
 function maskIssue(element: XmlElement, key: string): Issue {
-  const id = attribute(element, "id");
   const mask = hasOnlyStars(element, key) ? attribute(element, key) : SECRET_MASK;
+  const fault = `contains the mask ${mask} instead of a secret, and the cluster has no matching`;
+  return errorAt(element, key, `${fault} value to keep. Give the real value`);
+}
+
+function overtypedIssue(element: XmlElement, key: string): Issue {
+  const fault = `begins or ends with the mask ${SECRET_MASK}, which hides the stored value`;
+  return errorAt(element, key, `${fault}. Give the whole new value, without the mask`);
+}
+
+function errorAt(element: XmlElement, key: string, text: string): Issue {
+  const id = attribute(element, "id");
   return {
     severity: "error",
     path: id === null ? element.name : `${element.name}[@id='${id}']`,
     place: element.place,
-    message:
-      `${attribute(element, "name") ?? key} contains the mask ${mask} instead of a secret, ` +
-      "and the cluster has no matching value to keep. Give the real value",
+    message: `${attribute(element, "name") ?? key} ${text}`,
   };
 }

@@ -9,6 +9,8 @@ import {
   descendants,
   isTrue,
   memoized,
+  misreadValues,
+  misreadingText,
   orderCycle,
   pingCycles,
   readMeta,
@@ -22,6 +24,7 @@ export function* configurationFindings(cib: Cib): Iterable<Finding> {
   const cycle = orderCycle(root);
   if (cycle !== null) yield finding("order-cycle", { cause: cycle.text });
   yield* pingCycleFindings(configurationOf(root));
+  yield* misreadFindings(configurationOf(root));
   const { ofDefaults, ofResources } = unmanagedIn(configurationOf(root));
   if (clusterValue(cib, "maintenance-mode")) yield finding("maintenance/cluster", {});
   else yield* ofDefaults.slice(0, 1);
@@ -67,6 +70,15 @@ const unmanagedIn = memoized((configuration) => {
       return finding(`maintenance/${reason}`, { resource: element.attributes["id"] ?? "" });
     });
   return { ofDefaults, ofResources };
+});
+
+const misreadFindings = memoized((configuration): readonly Finding[] => {
+  const byResource = Map.groupBy(misreadValues(configuration), ({ resource }) => resource);
+  return Array.from(byResource, ([resource, [first, ...others]]) => {
+    const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
+    const cause = `${first!.setting} ${misreadingText(first!)}${more}`;
+    return finding("misread-value", { resource, cause });
+  });
 });
 
 /** A set with a rule ends by itself, so it cannot be forgotten. */

@@ -3,6 +3,7 @@
  * Pure.
  */
 import type { Decision, FencingDecision, ResourceTree, SummaryAction } from "@quorate/scheduler";
+import { plannedStops } from "./planned-stops.ts";
 
 export interface Step {
   /**
@@ -31,8 +32,13 @@ export function describeSteps(decision: Decision): readonly { task: string; text
   ];
 }
 
-/** Returns the steps in CIB order, with orphaned resources last. */
-export function stepsOf({ actions, state }: Pick<Decision, "actions" | "state">): readonly Step[] {
+/**
+ * Returns the steps in CIB order, with orphaned resources last. Among themselves, the stops are in
+ * the order in which they run.
+ */
+export function stepsOf({ actions, state, graph }: Decision): readonly Step[] {
+  const stops = plannedStops(graph);
+  const depths = new Map<Step, number>();
   const active = new Set(
     state.resources.flatMap(({ id, runningOn }) => (runningOn.length > 0 ? [id] : [])),
   );
@@ -40,11 +46,26 @@ export function stepsOf({ actions, state }: Pick<Decision, "actions" | "state">)
     state.resources.flatMap(({ id, anonymous: is, configId }) => (is ? [[id, configId]] : [])),
   );
   const disabled = new Set(state.resources.flatMap(({ id, disabled: is }) => (is ? [id] : [])));
-  const ofLeaf = (id: string): readonly Step[] =>
-    actions
-      .filter(({ resource }) => resource === id)
-      .map((action) => stepOf(action, anonymous.get(id) ?? id))
-      .map((step) => (disabled.has(id) && !step.blocked ? { ...step, cause: null } : step));
+  const ofLeaf = (id: string, name = anonymous.get(id) ?? id): readonly Step[] => {
+    const own = actions.filter(({ resource }) => resource === id).map((one) => stepOf(one, name));
+    const planned = stops.get(id) ?? new Map<string, number>();
+    // The summary names only one node of a resource that is active on several
+    const others = [...planned.keys()]
+      .filter((node) => planned.size > 1 && !own.some(({ from }) => from === node))
+      .map((from) => ({
+        task: "Stop",
+        resource: name,
+        from,
+        to: null,
+        blocked: false,
+        cause: null,
+      }));
+    return [...others, ...own].map((step) => {
+      const shown = disabled.has(id) && !step.blocked ? { ...step, cause: null } : step;
+      depths.set(shown, planned.get(step.from ?? "") ?? Number.MAX_SAFE_INTEGER);
+      return shown;
+    });
+  };
   const visit = (tree: ResourceTree): readonly Step[] => {
     if (tree.kind === "primitive") return ofLeaf(tree.id);
     const inner = tree.children.map(visit);
@@ -53,11 +74,17 @@ export function stepsOf({ actions, state }: Pick<Decision, "actions" | "state">)
     const [first] = steps;
     const isWhole = tree.kind === "group" && !isPartial && steps.length > 1;
     if (first === undefined || !isWhole || !steps.every((one) => isSame(one, first))) return steps;
-    return [{ ...first, resource: tree.id.replace(/:\d+$/, "") }];
+    const whole = { ...first, resource: tree.id.replace(/:\d+$/, "") };
+    depths.set(whole, depths.get(first)!);
+    return [whole];
   };
   const configured = new Set(state.tree.flatMap(leavesOf));
-  const left = actions.filter(({ resource }) => !configured.has(resource));
-  return [...state.tree.flatMap(visit), ...left.map((action) => stepOf(action, action.resource))];
+  const left = new Set(actions.map(({ resource }) => resource)).difference(configured);
+  const all = [...state.tree.flatMap(visit), ...[...left].flatMap((id) => ofLeaf(id, id))];
+  const isStop = ({ task }: Step): boolean => task === "Stop";
+  const inTurn = all.filter(isStop).toSorted((a, b) => depths.get(a)! - depths.get(b)!);
+  const next = inTurn.values();
+  return all.map((step) => (isStop(step) ? next.next().value! : step));
 }
 
 function leavesOf({ id, kind, children }: ResourceTree): readonly string[] {

@@ -20,7 +20,7 @@
  *
  * A failure is answered with `error CODE TEXT`, where CODE is an exit code of Pacemaker's tools.
  */
-import { incrementOf, incremented, isMasked } from "@quorate/cib";
+import { incrementOf, incremented, isMasked, isTypedOverMask } from "@quorate/cib";
 import { privateName } from "@quorate/policy-engine";
 import { isStorageFault } from "@quorate/pvfs2";
 import { type NodeName, meansLocalNode, reasonOf, spellNode } from "@quorate/core";
@@ -92,7 +92,8 @@ export async function answerAttributeCall(
   if ((value ?? "").length > VALUE_MAX) {
     return failure(EXIT.usage, `the value exceeds the limit of ${VALUE_MAX} characters`);
   }
-  if (isMasked(value ?? "")) return failure(EXIT.usage, "the value is masked: give the real one");
+  if (isMasked(value ?? "") || isTypedOverMask(value ?? ""))
+    return failure(EXIT.usage, "the value is masked: give the real one");
   const store = async (): Promise<string | null> => {
     const latest = isSet ? counted(rest[0] ?? "", attributes.get(node, stored)) : null;
     return attributes.set({ node, name: stored, value: latest, dampenMs });

@@ -1,7 +1,7 @@
 /** PolicyService: status queries and admin commands. Reads use the local replica. */
 import { randomUUID } from "node:crypto";
 import type { Caller } from "@quorate/access";
-import { isMasked } from "@quorate/cib";
+import { isMasked, isTypedOverMask } from "@quorate/cib";
 import { type Engine, type EventSubscriptions, explain } from "@quorate/policy-engine";
 import { QuorateError, SECRET_MASK } from "@quorate/core";
 import { type Clock, type Logger, type QuorateConfig, rpcHandler } from "@quorate/runtime";
@@ -122,7 +122,7 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
     acceptDisk: rpcHandler(acceptDiskCall({ engine, requests, clock }), log),
     setAttribute: rpcHandler(async (request: SetAttributeRequestProto) => {
       const { node, name, value, expectedScore = null } = request;
-      if (isMasked(value ?? "")) {
+      if (isMasked(value ?? "") || isTypedOverMask(value ?? "")) {
         const message = `${name} contains the mask ${SECRET_MASK} instead of a secret. Give the real value`;
         throw new QuorateError("QUORATE_USAGE", message);
       }

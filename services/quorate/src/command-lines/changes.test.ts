@@ -553,7 +553,7 @@ describe("--dry-run", () => {
     },
     {
       line: `cib delete --section resources --xml-text <group~id="server0"/>`,
-      want: ["ip0", "fs0"].map((id) => `would stop ${id} on node1\n`).join(""),
+      want: ["fs0", "ip0"].map((id) => `would stop ${id} on node1\n`).join(""),
     },
     {
       line: `cib create --section constraints --xml-text <rsc_location~id="x"~rsc="server0"~node="node3"~score="INFINITY"/>`,

@@ -12,7 +12,7 @@ const SITE = `primitive disk ocf:test:Service
   location a disk 100: oak
   location b db 100: oak`;
 const intents = [{ kind: "delete", ids: ["disk"] }];
-const IN_ORDER = [/stop disk/, /stop db/, /start db/].map((one) => expect.stringMatching(one));
+const IN_ORDER = [/stop db/, /stop disk/, /start db/].map((one) => expect.stringMatching(one));
 let cluster: SimulatedCluster;
 
 beforeAll(async () => void (cluster = await startSimulatedCluster()));
@@ -54,10 +54,7 @@ describe("a deletion", () => {
     async ({ act, isBusy = false }) => {
       cluster.isBusy = isBusy;
       await act();
-      expect(cluster.steps().filter((step) => !step.includes("blocked"))).toEqual(
-        // The steps are in CIB order, with deleted resources last
-        [IN_ORDER[1], IN_ORDER[0], IN_ORDER[2]],
-      );
+      expect(cluster.steps().filter((step) => !step.includes("blocked"))).toEqual(IN_ORDER);
       expect(exists("disk")).toBe(false);
     },
   );

@@ -9,7 +9,9 @@ import {
   agentWarnings,
   applyOperation,
   changedResources,
+  configurationOf,
   definitionsOf,
+  misreadWarnings,
   parseCib,
   withoutPlaces,
 } from "@quorate/cib";
@@ -30,6 +32,11 @@ import { isRunByAgent } from "../run-by-agent.ts";
 
 const WITH_RESOURCES: ReadonlySet<CibSection> = new Set(["all", "configuration", "resources"]);
 const WITH_MOUNTS: ReadonlySet<CibSection> = new Set([...WITH_RESOURCES, "rsc_defaults"]);
+const WITH_OPTIONS: ReadonlySet<CibSection> = new Set([
+  ...WITH_MOUNTS,
+  "crm_config",
+  "op_defaults",
+]);
 const WITH_STATE: ReadonlySet<CibSection> = new Set([
   "all",
   "configuration",
@@ -56,7 +63,8 @@ export async function changeWarnings(
     isAsking && operation.kind !== "delete" && WITH_RESOURCES.has(operation.section);
   const replaces = operation.kind === "replace" && !isByAgent && WITH_STATE.has(operation.section);
   const mayMount = checksDisks && !isByAgent && WITH_MOUNTS.has(operation.section);
-  if (!asksAgents && !replaces && !mayMount) return [];
+  const hasOptions = !isByAgent && WITH_OPTIONS.has(operation.section);
+  if (!asksAgents && !replaces && !hasOptions) return [];
   const present = await presentCib(cli);
   if (present === null) return [];
   const forced = operation.kind === "replace" ? { ...operation, force: true } : operation;
@@ -66,7 +74,13 @@ export async function changeWarnings(
   const ofState = replaces ? overwrittenState(before, after) : [];
   const ofConflicts = mayMount ? conflictWarnings({ before, after }, cli.environment.wallMs()) : [];
   const ofAgents = asksAgents ? await newAgentWarnings(cli, before, after) : [];
-  return [...[...ofState, ...ofConflicts].map(warningOf), ...ofAgents];
+  const ofValues = hasOptions ? newMisreadWarnings(before, after) : [];
+  return [...[...ofState, ...ofConflicts].map(warningOf), ...ofValues, ...ofAgents];
+}
+
+function newMisreadWarnings(before: XmlElement, after: XmlElement): readonly Issue[] {
+  const known = new Set(misreadWarnings(configurationOf(before)).map(({ message }) => message));
+  return misreadWarnings(configurationOf(after)).filter(({ message }) => !known.has(message));
 }
 
 async function newAgentWarnings(
