@@ -210,7 +210,7 @@ export { changedPart } from "./history/changed-part.ts";
 export type { DocumentPair } from "./history/changed-part.ts";
 export { configChangeText, configChanges } from "./history/config-changes.ts";
 export type { ConfigChange } from "./history/config-changes.ts";
-export { replaceOperation, revertedDocument } from "./history/revert.ts";
+export { replaceOperation, revertedDocument, withAccessOf } from "./history/revert.ts";
 export {
   TIME_ZONE,
   abbreviatedZoneWarnings,

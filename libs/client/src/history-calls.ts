@@ -24,6 +24,7 @@ export interface HistoryCalls {
     readonly to?: CibVersion;
     /** Compares with the result of a revert to `to`. */
     readonly asRevert?: boolean;
+    readonly withAccess?: boolean;
   }): Promise<CibDiff>;
   /** Restores the configuration of a version, as a new change. */
   cibRevert(request: RevertRequest): Promise<Reverted>;
@@ -50,6 +51,8 @@ export interface RevertRequest {
   readonly version: CibVersion;
   /** If set, the call fails with QUORATE_CIB_STALE unless this is still the current version. */
   readonly expected?: CibVersion;
+  /** Also restores the users and roles. */
+  readonly withAccess?: boolean;
   readonly by: string;
 }
 
@@ -89,11 +92,11 @@ export function historyCalls(client: HistoryServiceClient, limits: CallLimits): 
       const changes = answer.changes.map(configChangeFromProto);
       return { ...answer, to: cibVersionFromProto(answer.to), changes };
     },
-    async cibRevert({ version, expected, by }) {
+    async cibRevert({ version, expected, ...rest }) {
       const request = {
+        ...rest,
         version: cibVersionToProto(version),
         expected: expected && cibVersionToProto(expected),
-        by,
       };
       const answer = await unaryCall(client, "revert", request, analysisLimitMs(limits));
       const changes = answer.changes.map(configChangeFromProto);

@@ -112,3 +112,4 @@ export { requireNoOutages, withdrawnNodes } from "./refuse-outages.ts";
 export { overriddenWrites } from "./overridden-writes.ts";
 export { defaultProperty, propertyRows, storedProperty } from "./list-properties.ts";
 export type { PropertyRow } from "./list-properties.ts";
+export { revertedState, undoneWarnings } from "./revert.ts";

@@ -87,8 +87,9 @@ export function createHistoryService(parts: HistoryServiceParts): RpcService {
   ): Promise<DiffVersionsResponseProto> {
     const to = request.to ? cibVersionFromProto(request.to) : replica.cib.version;
     const from = configurationOf(replica, cibVersionFromProto(request.from));
+    const target = { version: to, withAccess: request.withAccess === true };
     const reverted =
-      request.asRevert === true ? child(revertedTo(replica, to).root, "configuration") : null;
+      request.asRevert === true ? child(revertedTo(replica, target).root, "configuration") : null;
     const versions = { from, to: reverted ?? configurationOf(replica, to) };
     const { changes, shown } = await compareConfigurations(versions, secretsFor(call));
     return {
@@ -104,7 +105,8 @@ export function createHistoryService(parts: HistoryServiceParts): RpcService {
     await requests.ask((requestId) => ({ kind: "read", requestId }));
     const { cib } = replica;
     if (request.expected) requireCurrent(cibVersionFromProto(request.expected), cib.version);
-    const planned = await planRevert(replica, version, secretsFor(call), parts.clock.wallMs());
+    const target = { version, withAccess: request.withAccess === true };
+    const planned = await planRevert(replica, target, secretsFor(call), parts.clock.wallMs());
     const { document, changes, warnings } = planned;
     const who = { by: request.by, caller: callerOf(call) };
     if (changes.length > 0) await changeCib(replaceOperation(document), who);

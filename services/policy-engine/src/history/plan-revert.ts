@@ -6,19 +6,23 @@ import {
   child,
   epochText,
   maskSecrets,
-  revertedDocument,
 } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import { conflictWarnings } from "@quorate/health";
-import { type KeptState, keepLiveState } from "@quorate/operations";
+import { type KeptState, revertedState, undoneWarnings } from "@quorate/operations";
 import { type Replica, configurationAt } from "@quorate/replica";
 import type { AgentSecrets } from "../node/agent-secrets.ts";
 import { compareConfigurations } from "./compare-versions.ts";
 
+export interface RevertTarget {
+  readonly version: CibVersion;
+  readonly withAccess: boolean;
+}
+
 /** `agentSecrets` is null if the caller may change secrets. */
 export async function planRevert(
   replica: Replica,
-  version: CibVersion,
+  target: RevertTarget,
   agentSecrets: AgentSecrets | null,
   nowMs: number,
 ): Promise<{
@@ -27,7 +31,7 @@ export async function planRevert(
   readonly warnings: readonly string[];
 }> {
   const { cib } = replica;
-  const { root: document, warnings } = revertedTo(replica, version);
+  const { root: document, warnings } = revertedTo(replica, target);
   const [from, to] = [configurationOf(replica, cib.version), child(document, "configuration")!];
   const { changes } = await compareConfigurations({ from, to }, agentSecrets);
   // The change is submitted as the caller sees it, and a mask stands for the current value
@@ -39,13 +43,12 @@ export async function planRevert(
   return {
     document: await masked(document, agentSecrets),
     changes,
-    warnings: [...warnings, ...ofConflicts],
+    warnings: [...undoneWarnings(replica.cibHistory, target.version), ...warnings, ...ofConflicts],
   };
 }
 
-export function revertedTo(replica: Replica, version: CibVersion): KeptState {
-  const { cib } = replica;
-  return keepLiveState(cib.root, revertedDocument(cib, configurationOf(replica, version)));
+export function revertedTo(replica: Replica, { version, withAccess }: RevertTarget): KeptState {
+  return revertedState(replica.cib, configurationOf(replica, version), withAccess);
 }
 
 /** @throws QuorateError QUORATE_NOT_FOUND */

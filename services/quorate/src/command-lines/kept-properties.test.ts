@@ -93,6 +93,20 @@ test("a revert to a version without one keeps it", async () => {
   expect([valueOf("two-node"), valueOf("batch-limit")]).toEqual(["false", "7"]);
 });
 
+test("a revert gives no rights back unless asked, and its dry run says so", async () => {
+  await run("configure xml <acl_target\tid='eve'><role\tid='administrator'/></acl_target>");
+  const version = epochText(cluster.cib().version);
+  await run("configure delete eve");
+  await run("property set batch-limit=8");
+  for (const flag of [" --dry-run", ""]) {
+    const text = await run(`cib revert ${version}${flag}`);
+    expect(text).toMatch(/this undoes 2 changes.*users and roles .* are not restored/);
+  }
+  expect([valueOf("batch-limit"), document().includes("eve")]).toEqual(["7", false]);
+  await run(`cib revert ${version} --access`);
+  expect(document()).toContain('"eve"');
+});
+
 test("a file's own values count, also under a newer name", async () => {
   const own = [
     '<nvpair id="p" name="pause-tolerance" value="0"/>',

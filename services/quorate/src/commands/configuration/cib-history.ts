@@ -35,12 +35,13 @@ export function addCibHistoryCommands(cib: Command, cli: Cli): void {
     .command("revert")
     .description("restore the configuration of an earlier version")
     .argument("<version>", `${VERSION_HELP}; to undo 0.42, name 0.41`, parseVersion)
+    .option("--access", "also restore the users and roles of that version")
     .option(
       "--if-version <version>",
       "refuse unless this is still the current version; --dry-run prints it",
       parseVersion,
     );
-  addChange(cli, command, revert, (on, version, _options) => previewRevert(on, version));
+  addChange(cli, command, revert, previewRevert);
 }
 
 interface ListOptions {
@@ -108,12 +109,13 @@ async function diff(
 
 interface RevertOptions {
   readonly ifVersion?: TypedVersion;
+  readonly access?: boolean;
 }
 
 async function revert(
   cli: Cli,
   typed: TypedVersion,
-  { ifVersion }: RevertOptions,
+  { ifVersion, access: withAccess = false }: RevertOptions,
 ): Promise<number> {
   const client = await cli.client();
   const target = await resolveVersion(client, typed);
@@ -124,7 +126,7 @@ async function revert(
     version,
     changes,
     warnings = [],
-  } = await client.cibRevert({ version: target, ...guard, by });
+  } = await client.cibRevert({ version: target, ...guard, withAccess, by });
   cli.note({ changes });
   writeWarnings(cli, warnings);
   if (changes.length === 0) {
@@ -139,16 +141,21 @@ async function revert(
 }
 
 /** The settings that a revert would change, and the command that applies exactly that. */
-async function previewRevert(cli: Cli, typed: TypedVersion): Promise<Preview> {
+async function previewRevert(
+  cli: Cli,
+  typed: TypedVersion,
+  { access: withAccess = false }: RevertOptions,
+): Promise<Preview> {
   const client = await cli.client();
   const to = await resolveVersion(client, typed);
   const { current } = await client.cibHistory({ limit: 1 });
-  const { changes: all } = await client.cibDiff({ from: current, to, asRevert: true });
+  const { changes: all } = await client.cibDiff({ from: current, to, asRevert: true, withAccess });
   // A revert neither adds nor removes nodes
   const settings = all.filter(
     ({ kind, subject }) => kind === "changed" || !subject.startsWith("node "),
   );
-  const command = `quorate cib revert ${epochText(to)} --if-version ${epochText(current)}`;
+  const flags = `${withAccess ? "--access " : ""}--if-version ${epochText(current)}`;
+  const command = `quorate cib revert ${epochText(to)} ${flags}`;
   return {
     before: settings.map((change) => `would change ${configChangeText(change)}`),
     after: settings.length === 0 ? [] : ["To apply exactly this:", `  ${command}`],

@@ -10,7 +10,6 @@ import {
   mayReplaceProperties,
   parseXml,
   replaceOperation,
-  revertedDocument,
   serializeCib,
   withSection,
 } from "@quorate/cib";
@@ -27,7 +26,7 @@ import {
 } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
 import { conflictWarnings } from "@quorate/health";
-import { keepLiveState, replacementBy } from "@quorate/operations";
+import { replacementBy, revertedState, undoneWarnings } from "@quorate/operations";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { plannedByCommand } from "../planned-by-command.ts";
 
@@ -71,20 +70,18 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
       operations.push(operation);
       return { version: replica.cib.version, warnings: kept?.warnings ?? [] };
     },
-    async cibRevert({ version, expected = start.version, by }) {
+    async cibRevert({ version, expected = start.version, withAccess = false, by }) {
       if (!isSameEpoch(expected, start.version)) {
         const message = `the configuration has version ${epochText(start.version)} now`;
         throw new QuorateError("QUORATE_CIB_STALE", message);
       }
       const earlier = parseXml(await real.cibVersion(version));
       if (!earlier.ok) throw new QuorateError("QUORATE_WIRE_INVALID", "the node sent invalid XML");
-      const { root, warnings } = keepLiveState(
-        replica.cib.root,
-        revertedDocument(replica.cib, earlier.value),
-      );
+      const { root, warnings } = revertedState(replica.cib, earlier.value, withAccess);
+      const undone = undoneWarnings((await real.cibHistory()).revisions.toReversed(), version);
       const ofConflicts = conflictWarnings({ before: replica.cib.root, after: root }, nowMs);
       const applied = await client.cibApply(replaceOperation(root), by);
-      return { ...applied, changes: [], warnings: [...warnings, ...ofConflicts] };
+      return { ...applied, changes: [], warnings: [...undone, ...warnings, ...ofConflicts] };
     },
     async setAttribute(setting) {
       apply((about) => ({ kind: "attribute", ...about, ...setting }));
