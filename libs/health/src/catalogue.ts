@@ -1427,6 +1427,13 @@ export const OF_VIEW = {
     command: "quorate network show",
     detail: "{effect}",
   },
+  "services-down": {
+    severity: "critical",
+    about: "without quorum, these resources run on no node that this one reaches",
+    summary: "Services are down, unless {peers} still run them: {names}",
+    remedy: "They start again once the cluster has quorum",
+    legacy: "none",
+  },
   "quorum/unreachable": {
     severity: "info",
     summary: "Cannot reach {peers}: showing the last known state",

@@ -181,3 +181,4 @@ export {
   nextTryText,
 } from "./services/recovery-outlook.ts";
 export { isLayoutWarning } from "./preflight/pvfs2-warnings.ts";
+export { unservedFindings } from "./rules/unserved.ts";

@@ -26,6 +26,7 @@ import {
   replicationFindings,
   storageFindings,
   unmonitoredFindings,
+  unservedFindings,
 } from "@quorate/health";
 import type { ClusterState } from "@quorate/scheduler";
 import { namesText } from "./explain/readiness-report.ts";
@@ -141,6 +142,11 @@ function* runningFindings(snapshot: StatusSnapshot): Iterable<Finding> {
     awaited: outlook.awaited,
     countdown: leftMs > 0 ? { time: secondsText(leftMs), policy } : null,
   });
+  if (!haveQuorum) {
+    const unreachable = [...outlook.missing.keys(), ...engine.suspects.map((one) => one.node)];
+    const doPeersServe = leftMs > 0 || policy === "freeze" || policy === "ignore";
+    yield* unservedFindings(snapshot.state, { node, unreachable, doPeersServe });
+  }
   yield* clusterFindings(replica, wallMs);
   yield* replicationFindings(recordedCopies(replica).filter(({ state }) => state === "unchecked"));
   yield* recordedDatabaseFindings(replica).filter(({ severity }) => severity === "info");

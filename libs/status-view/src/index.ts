@@ -7,7 +7,7 @@ export { renderHealth } from "./render-health.ts";
 export { renderMoves } from "./render-moves.ts";
 export { renderNodes } from "./render-nodes.ts";
 export type { NodeView } from "./render-nodes.ts";
-export { countResources, leavesOf, renderResources } from "./render-resources.ts";
+export { countResources, leavesOf, renderResources, withUnknownRole } from "./render-resources.ts";
 export type { ResourceCounts, ResourceOptions, ResourceView } from "./render-resources.ts";
 export { renderStatus } from "./render-status.ts";
 export { hasColours, painted } from "./status-colours.ts";

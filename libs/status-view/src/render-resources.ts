@@ -40,6 +40,12 @@ export function renderResources(
     .flatMap((resource) => renderResource(resource, options));
 }
 
+/** Pacemaker's tools print the last known role instead, which resource agents rely on. */
+export function withUnknownRole(resource: ResourceStatus): ResourceStatus {
+  if (resource.unseen !== true) return resource;
+  return { ...resource, role: "Unknown", children: resource.children.map(withUnknownRole) };
+}
+
 export interface ResourceCounts {
   /** The number of configured primitive instances. */
   readonly instances: number;
@@ -238,6 +244,7 @@ function isFoldable(
       !leaf.blocked &&
       !leaf.orphan &&
       leaf.pendingTask === null &&
+      leaf.role !== "Unknown" &&
       leaf.unmanaged === clone.unmanaged &&
       leaf.role === leaves[0]?.role,
   );
@@ -258,13 +265,10 @@ function stoppedList(clone: ResourceView, options: ResourceOptions): string[] {
     leavesOf(clone).flatMap(({ nodes, pendingNode }) => [...nodes, pendingNode]),
   );
   const idle = options.nodes.map(({ name }) => name).filter((name) => !busy.has(name));
-  return idle.length === 0
-    ? []
-    : bulletList(
-        options.depth,
-        clone.disabled ? "Stopped (disabled)" : "Stopped",
-        idle.sort(byName),
-      );
+  if (idle.length === 0) return [];
+  const isUnknown = leavesOf(clone).some((leaf) => leaf.role === "Unknown" && !isActive(leaf));
+  const stopped = clone.disabled ? "Stopped (disabled)" : "Stopped";
+  return bulletList(options.depth, isUnknown ? "Unknown" : stopped, idle.sort(byName));
 }
 
 function byName(a: string, b: string): number {

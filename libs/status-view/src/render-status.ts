@@ -16,7 +16,7 @@ import { renderFailCounts, renderFailedOperations, renderFenceRecords } from "./
 import { renderReplicaLags } from "./render-lags.ts";
 import { renderNodes } from "./render-nodes.ts";
 import { renderDeviceChecks } from "./render-device-checks.ts";
-import { countResources, renderResources } from "./render-resources.ts";
+import { countResources, renderResources, withUnknownRole } from "./render-resources.ts";
 import { renderMoves } from "./render-moves.ts";
 import { renderVersions } from "./render-versions.ts";
 import { verdictLine } from "./render-health.ts";
@@ -151,13 +151,15 @@ export function warningTexts({ warnings, options, conditions }: ClusterStatus): 
   // The node list shows the other faults that `warnings` lacks
   const others = conditions.filter((one) => {
     const { scope, legacy } = entryOf(one);
-    return isFault(one) && scope !== "view" && legacy === "none" && entryName(one) !== MAINTENANCE;
+    const isListed = scope === "view" && one.severity !== "critical";
+    return isFault(one) && !isListed && legacy === "none" && entryName(one) !== MAINTENANCE;
   });
   const maintenance = options.maintenanceMode ? [finding(MAINTENANCE, {}).summary] : [];
   return [...warnings, ...others.map(({ text }) => text), ...maintenance];
 }
 
 function resourceLines({ resources, nodes }: ClusterStatus, inactive: boolean): string[] {
-  const lines = renderResources(resources, { depth: 1, inactive, nodes, migrations: true });
+  const shown = resources.map(withUnknownRole);
+  const lines = renderResources(shown, { depth: 1, inactive, nodes, migrations: true });
   return lines.length > 0 ? lines : [inactive ? "  * No resources" : "  * No active resources"];
 }

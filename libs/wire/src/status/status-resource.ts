@@ -64,6 +64,7 @@ export function resourceStatusToProto(resource: ResourceStatus): ResourceStatusP
     pendingTask: resource.pendingTask,
     pendingNode: resource.pendingNode ?? null,
     migration: resource.migration ?? null,
+    unseen: resource.unseen ?? null,
     children: resource.children.map(resourceStatusToProto),
   };
 }
@@ -84,6 +85,7 @@ export function resourceStatusFromProto(proto: ResourceStatusProto): ResourceSta
     pendingTask: proto.pendingTask ?? null,
     ...(typeof proto.pendingNode === "string" ? { pendingNode: proto.pendingNode } : {}),
     ...(proto.migration && { migration: proto.migration }),
+    ...(proto.unseen === true && { unseen: true }),
     children: proto.children.map(resourceStatusFromProto),
   };
 }

@@ -205,6 +205,8 @@ export interface ResourceStatus {
   readonly pendingNode?: string;
   /** Set for a primitive while it migrates. */
   readonly migration?: { readonly source: NodeName; readonly target: NodeName };
+  /** The answering node has no quorum, so `role` and `nodes` are only the last known ones. */
+  readonly unseen?: true;
   readonly children: readonly ResourceStatus[];
 }
 

@@ -8,6 +8,7 @@ import {
   pendingOperations,
   recordedCopies,
   healthOf,
+  isClusterStopped,
 } from "@quorate/policy-engine";
 import {
   type FenceRecord as LedgerRecord,
@@ -43,6 +44,7 @@ import { type PendingStatus, pendingResources } from "./pending-resources.ts";
 import { runningMigration } from "./running-migration.ts";
 import { waitingNotes, withWaiting } from "./suspected-node-status.ts";
 import { twoNodesStatus } from "./two-nodes-status.ts";
+import { withUnseen } from "./unseen-resources.ts";
 
 const FENCING_SHOWN_MAX = 10;
 /**
@@ -189,9 +191,11 @@ function* readStatus(source: StatusSource, time: Time): Steps<ClusterStatus> {
   const state = yield* readStateInSteps(withConfiguredNodes(cib, admitted), time.wallMs);
   const pending = pendingResources(state.resources, running);
   const byId = Map.groupBy(state.resources, ({ id }) => id);
-  const resources = yield* mapInSteps(state.tree, (tree) =>
-    resourceStatus(tree, { byId, outlook, pending, migrationOf }),
-  );
+  const isCurrent = haveQuorum || isClusterStopped(replica);
+  const resources = yield* mapInSteps(state.tree, (tree) => {
+    const status = resourceStatus(tree, { byId, outlook, pending, migrationOf });
+    return isCurrent ? status : withUnseen(status, node);
+  });
   const nodes = [...state.nodes]
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .map((item) =>

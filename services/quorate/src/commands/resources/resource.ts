@@ -9,7 +9,7 @@ import {
   failedResources,
 } from "@quorate/cli";
 import { ChangeRefused, FORCE_ADVICE, metaIntent } from "@quorate/operations";
-import { renderResources } from "@quorate/status-view";
+import { renderResources, withUnknownRole } from "@quorate/status-view";
 import type { ResourceStatus } from "@quorate/wire";
 import type { Command } from "commander";
 import { writeFindings } from "../../output/write-findings.ts";
@@ -83,7 +83,7 @@ export function addResourceCommands(program: Command, cli: Cli): void {
     const { resources, nodes } = await (await cli.client()).status();
     if (outputAs === "json") cli.printJson(resources satisfies readonly ResourceStatus[]);
     else
-      for (const line of renderResources(resources, {
+      for (const line of renderResources(resources.map(withUnknownRole), {
         depth: 0,
         inactive: true,
         nodes,
