@@ -8,7 +8,7 @@ import { globSync } from "node:fs";
 const MACHINES = /^src\/(systemd|databases)\/.*(?<!plan)\.test\.ts$/;
 /** Tests whose machines need database and file servers installed. */
 const SERVERS =
-  /^src\/(databases\/|systemd\/(watches|harmless-commands|database-(steps|cuts))\/|systemd\/unit-resources\/definitions)/;
+  /^src\/(databases\/|systemd\/(console|watches|harmless-commands|database-(steps|cuts))\/|systemd\/unit-resources\/definitions)/;
 /** Tests whose machines get the Debian package instead of the npm package. */
 const DEBIAN_PACKAGE =
   /^src\/systemd\/(ansible|bus\/[\w-]+|database-steps\/upgrade|debian-package|getting-started|two-nodes\/how-to)\.test\.ts$/;

@@ -91,7 +91,7 @@ async function frontEnds({ status, run, events }: ReturnType<typeof clusterWith>
       VERDICTS.indexOf(verdict!.split(" ")[1]!),
       metrics[0]!.samples[0]!.value,
     ],
-    listed: [JSON.parse(health.text).conditions, problemRows(status())]
+    listed: [JSON.parse(health.text).conditions, problemRows(status().conditions)]
       .flat()
       .map(({ severity }) => severity),
     problems: status().problems!.map(({ severity }) => severity),
@@ -104,7 +104,7 @@ async function frontEnds({ status, run, events }: ReturnType<typeof clusterWith>
         ":",
       )[0],
       crm_mon: status().warnings[0],
-      console: problemRows(status())[0]!.command,
+      console: problemRows(status().conditions)[0]!.command,
       remedy: events().map((event) => withRemedy(event as never).data["remedy"])[0],
     },
   };

@@ -38,7 +38,7 @@ export const SHARDS = {
   kernels: list("uml uml-kernel file-power-cuts san nfs"),
   drbd: list("drbd-steps"),
   operations: list(
-    "administration nodes interfaces outside-clients on-call console rolling loopback",
+    "administration nodes interfaces outside-clients on-call console installed-console rolling loopback",
   ),
   upgrades: list("upgrade database-upgrade weak-key shared-secrets"),
   packages: list("bus bus-disk debian-servers containers container-hosts rpm ansible guide"),

@@ -265,7 +265,10 @@ const SYSTEM = [
     "remote-commands",
     "host-keys",
   ]),
-  clusters("console", "the web console in Chromium", 520, ["console/*"]),
+  clusters("console", "the web console in Chromium", 700, ["console/*"]),
+  machines("installed-console", "the console through an address and a proxy", 240, [
+    "systemd/console/*",
+  ]),
   clusters("debian-servers", "NATS and Alertmanager of Debian 12 and 13", 180, [
     "debian-servers/*",
   ]),

@@ -4,15 +4,17 @@ import { findChromium } from "./find-chromium.ts";
 
 export const WIDE = { width: 1_280, height: 800 } as const;
 const WAIT_MS = 90_000;
+const LOOPBACK = "127.";
 
-export async function launchBrowser(): Promise<Browser> {
+/** `hosts` is the beginning of the addresses that it may reach. */
+export async function launchBrowser(hosts: string = LOOPBACK): Promise<Browser> {
   const executablePath = await findChromium();
   if (executablePath === null) throw new Error("Chromium is needed: apt install chromium");
   // No name resolves, so the browser cannot contact its maker's services
   const args = [
     "--disable-gpu",
     "--disable-quic",
-    "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*",
+    `--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE ${hosts}*`,
   ];
   return chromium.launch({ executablePath, args });
 }
@@ -21,7 +23,11 @@ export async function launchBrowser(): Promise<Browser> {
  * Opens a page with its own cookies. Script errors, violations of the content security policy and
  * requests to other hosts are added to `faults`.
  */
-export async function newPage(browser: Browser, faults: string[] = []): Promise<Page> {
+export async function newPage(
+  browser: Browser,
+  faults: string[] = [],
+  hosts: string = LOOPBACK,
+): Promise<Page> {
   const context = await browser.newContext({ viewport: WIDE, ignoreHTTPSErrors: true });
   context.setDefaultTimeout(WAIT_MS);
   const page = await context.newPage();
@@ -30,7 +36,7 @@ export async function newPage(browser: Browser, faults: string[] = []): Promise<
     if (/Content Security Policy|Trusted/.test(message.text())) faults.push(message.text());
   });
   page.on("request", (request) => {
-    if (!new URL(request.url()).hostname.startsWith("127.")) faults.push(request.url());
+    if (!new URL(request.url()).hostname.startsWith(hosts)) faults.push(request.url());
   });
   return page;
 }

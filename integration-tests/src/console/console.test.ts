@@ -10,6 +10,7 @@ import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "../testbed/
 import { logInAs } from "../testbed/workstation.ts";
 import { launchBrowser, newPage } from "./browser.ts";
 import { type ConsoleProcess, startConsoleProcess } from "./console-process.ts";
+import { pageSteps } from "./page-steps.ts";
 import { startPrefixProxy } from "./prefix-proxy.ts";
 import { reviewView } from "./review-view.ts";
 
@@ -44,23 +45,14 @@ afterAll(async () => {
 afterEach(() => expect([...faults.splice(0), ...cluster.owners.conflicts()]).toEqual([]));
 
 const review = async (name: string) => faults.push(...(await reviewView(page, name)));
-const press = (name: string) => page.getByRole("button", { name, exact: true }).first().click();
-const follow = (name: string) => page.getByRole("link", { name, exact: true }).first().click();
+const { press, follow, region, see, apply } = pageSteps(() => page);
 const visit = (path: string) => page.goto(`${first.url}#/${path}`);
-const region = (name: string) => page.getByRole("region", { name, exact: true });
-const see = (text: string | RegExp, within = page.locator("body")) =>
-  within.getByText(text).first().waitFor();
 const tile = (node: string) => region("Nodes").getByRole("listitem").filter({ hasText: node });
 
 async function quorate(...args: string[]) {
   const { code, stdout, stderr } = await cluster.cli("node5", ...args);
   expect(code, stderr).toBe(0);
   return stdout;
-}
-
-async function apply() {
-  await press("Apply");
-  await page.getByRole("dialog").waitFor({ state: "detached" });
 }
 
 test("nothing is shown before the login, and a link works once", async () => {
@@ -207,7 +199,7 @@ test("a resource is created and edited in a form, and the edit is reverted", asy
   await apply();
   await quorate("wait", "resource", "db");
   await follow("Edit");
-  expect(await page.getByLabel("licence").inputValue()).toBe("********");
+  expect(await page.getByLabel("licence").inputValue()).toBe("");
   await page.getByLabel("config").fill("/b");
   await review("edit-resource");
   await press("Preview");
@@ -313,7 +305,7 @@ test("an operator is offered only what operators may do", async () => {
   expect(await own.getByRole("link", { name: "New resource" }).count()).toBe(0);
   await own.getByRole("link", { name: "db", exact: true }).click();
   await own.getByText("********").waitFor();
-  const offers = own.locator("main").locator("button, a.button");
+  const offers = own.locator("main").locator("button, a.button").filter({ hasNotText: "Copy" });
   expect(await offers.allInnerTexts()).toEqual(["Move", "Ban", "Disable", "Clean up", "Refresh"]);
   await own.getByRole("link", { name: "Changes" }).click();
   await own.getByText("root@node1").first().waitFor();
@@ -370,7 +362,8 @@ test("an observer behind a proxy cannot act, and loses the page when removed", a
     await own.goto((await first.link("--user", "otto")).replace(first.url, proxy.url));
     await own.getByRole("link", { name: "db", exact: true }).click();
     await own.getByText("********").waitFor();
-    expect(await own.getByRole("button").allInnerTexts()).toEqual(["Log out", "Refresh"]);
+    const offers = own.getByRole("button").filter({ hasNotText: "Copy" });
+    expect(await offers.allInnerTexts()).toEqual(["Log out", "Refresh"]);
     expect(await own.context().cookies()).toMatchObject([{ path: "/ha/web/api", httpOnly: true }]);
     await own.goto(`${proxy.url}#/resources/db/edit`);
     await own.getByText("otto (observer) may not make this change").waitFor();
@@ -417,7 +410,9 @@ test("the login continues on another node after the console's node is lost", asy
   await see("server0", region("Resources"));
   await review("disconnected");
   await expect.poll(() => cluster.nodeOf(0), wait).toMatch(/node[245]/);
+  const opened = page.context().waitForEvent("page");
   await page.getByRole("alert").getByRole("link", { name: "node5" }).click();
+  page = await opened;
   await see("Live from node5");
   await follow("Incidents");
   await follow("node1 was lost");
@@ -430,7 +425,7 @@ test("a node without quorum says so, shows its last state, and still accepts a l
   await cluster.crash("node2");
   await see("node5 has no quorum");
   await see("server0", region("Resources"));
-  await see("node1", page.getByRole("alert"));
+  expect(await page.getByRole("alert").getByRole("link", { name: "node1" }).count()).toBe(0);
   expect(await page.getByRole("button", { name: "Start maintenance" }).isDisabled()).toBe(true);
   await review("no-quorum");
   const other = await newPage(browser, faults);

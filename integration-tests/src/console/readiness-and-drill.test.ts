@@ -43,7 +43,7 @@ afterEach(() => expect([...faults.splice(0), ...cluster.owners.conflicts()]).toE
 const review = async (name: string) => faults.push(...(await reviewView(page, name)));
 const press = (name: string, on = page) => on.getByRole("button", { name, exact: true }).click();
 const follow = (name: string) => page.getByRole("link", { name, exact: true }).first().click();
-const heading = () => page.locator("main > .heading");
+const heading = () => page.locator(".page > .heading");
 const see = (text: string | RegExp, within = page.locator("body")) =>
   within.getByText(text).first().waitFor();
 const row = (node: string) =>
@@ -73,7 +73,7 @@ async function pageOf(role: string) {
 
 test("a drill is followed live, and paused, resumed and aborted by the roles that may", async () => {
   const [observer, operator] = [await pageOf("observer"), await pageOf("operator")];
-  const orders = (on: Page) => on.locator("main > .heading").getByRole("button").allInnerTexts();
+  const orders = (on: Page) => on.locator(".page > .heading").getByRole("button").allInnerTexts();
   // The long settling time holds the drill after its first node
   const request = { kind: "drill", settleMs: 600_000, by: "test" } as const;
   const [first, second] = (await cluster.client(dc).startRun(request)).nodes.map(

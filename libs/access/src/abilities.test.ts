@@ -36,7 +36,16 @@ test("the built-in roles have the abilities that the manual lists", () => {
   expect(abilities("observer")).toEqual({});
   expect(abilities("operator")).toEqual({
     ...all(
-      ["maintain-cluster", "standby", "maintain-node", "enable", "move", "ban", "cleanup"],
+      [
+        "maintain-cluster",
+        "standby",
+        "maintain-node",
+        "enable",
+        "disable",
+        "move",
+        "ban",
+        "cleanup",
+      ],
       "*",
     ),
     "edit-constraint": "cli-prefer-g",
@@ -49,11 +58,14 @@ test.each([
     name: "a group and its member",
     write: `reference="g"`,
     want: {
-      ...all(["enable", "maintain-resource", "edit", "edit-operations", "delete"], "db g"),
+      ...all(
+        ["enable", "disable", "maintain-resource", "edit", "edit-operations", "delete"],
+        "db g",
+      ),
       cleanup: "g", // a reference also matches the history with that id
     },
   },
-  { name: "one existing setting", write: `reference="t"`, want: { enable: "web" } },
+  { name: "one existing setting", write: `reference="t"`, want: { enable: "web", disable: "web" } },
   {
     name: "one node",
     write: `xpath="//node[@uname='n2']"`,

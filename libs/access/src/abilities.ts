@@ -26,6 +26,7 @@ import {
   accessBelow,
   accessMap,
 } from "./cib-element-access-levels.ts";
+import { fenceDeviceIds } from "./indirect-cib-changes.ts";
 import { permissionsOf } from "./permissions.ts";
 
 /** Records that writing `element` needs the ability, and returns the element. */
@@ -51,9 +52,20 @@ export function abilitiesOf(cib: Cib, caller: Caller): Abilities {
     return element;
   });
   const writable = writableElements(document, accessMap(document, permissionsOf(cib, caller.user)));
+  const devices = fenceDeviceIds(cib.root);
+  const owners = [
+    ...descendants(child(child(cib.root, "configuration")!, "resources") ?? cib.root),
+  ];
+  const hasDevice = (owner: XmlElement): boolean =>
+    [owner, ...descendants(owner)].some((one) => devices.has(idOf(one)));
+  // Whatever the permissions say, only an administrator may disable a fence device
+  const reserved = new Set(owners.filter(isResource).filter(hasDevice).map(idOf));
   const entries = ABILITIES.flatMap((ability) => {
     const all = samples.filter((one) => one.ability === ability);
-    const allowed = all.filter(({ element }) => writable.has(element));
+    const allowed = all.filter(
+      ({ element, subject }) =>
+        writable.has(element) && !(ability === "disable" && reserved.has(subject)),
+    );
     if (allowed.length === 0) return [];
     if (allowed.length === all.length) return [[ability, [EVERY_SUBJECT]]];
     return [[ability, allowed.map(({ subject }) => subject).toSorted()]];
@@ -111,6 +123,7 @@ function sampledResource(resource: XmlElement, sample: Sample): XmlElement {
   const id = idOf(resource);
   const pairs = [
     ["meta_attributes", "target-role", "enable"],
+    ["meta_attributes", "target-role", "disable"],
     ["meta_attributes", "maintenance", "maintain-resource"],
     ["instance_attributes", NEW_ID, "edit"],
   ] as const;

@@ -170,6 +170,10 @@ function disabledDevice(before: XmlElement, after: XmlElement): string | null {
   return null;
 }
 
+export function fenceDeviceIds(root: XmlElement): ReadonlySet<string> {
+  return new Set(deviceRoles(root).keys());
+}
+
 interface RoleSetting {
   readonly value: string;
   /**

@@ -22,3 +22,4 @@ export { pvfs2Warnings } from "./pvfs2-warnings.ts";
 export type { RememberedMetaData } from "./remembered-meta-data.ts";
 export { chooseHeartbeatAgents } from "./heartbeat-agents.ts";
 export { type AgentUse, ownAgentFor } from "./preferred-agent.ts";
+export { deviceMetaData } from "./device-metadata.ts";

@@ -101,6 +101,7 @@ export interface Action {
   readonly meta?: Readonly<Record<string, string>>;
   readonly group?: ResourceId;
   readonly version?: CibVersion;
+  readonly withAccess?: boolean;
   readonly force?: boolean;
   readonly intents?: readonly IntentData[];
 }

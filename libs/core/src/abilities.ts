@@ -6,6 +6,7 @@ export const ABILITIES = [
   "standby",
   "maintain-node",
   "enable",
+  "disable",
   "maintain-resource",
   "move",
   "ban",

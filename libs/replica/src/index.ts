@@ -108,6 +108,7 @@ export {
   RUN_STATES,
   TASK_ACTIONS,
   TASK_OUTCOMES,
+  isAtRest,
   isOpenRun,
   openRunText,
   runCommand,

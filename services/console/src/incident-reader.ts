@@ -1,16 +1,15 @@
 /** Collects the events of incidents from a node. */
-import type { ClusterEvent, ListEventsRequest, QuorateClient } from "@quorate/client";
+import type { ClusterEvent, QuorateClient } from "@quorate/client";
 import { QuorateError, compareEvents, eventPosition, isQuorateError } from "@quorate/core";
+import { eventsOf } from "./event-reader.ts";
 import { INCIDENT_TYPES, incidentEvents, withLongIncidents } from "./model/incident-events.ts";
 import { type IncidentSummary, summarize } from "./model/incident.ts";
+import { withQuorumOutages } from "./model/quorum-outages.ts";
 import type { Incident } from "./model/responses.ts";
 import { OPERATION_TYPES, timelineOf } from "./model/timeline.ts";
 
 type Reader = Pick<QuorateClient, "listEvents" | "why">;
 
-const PAGE_SIZE = 1_000;
-/** The cluster normally retains 4,000 events, and up to 20,000 more for a failing recipient. */
-const PAGES_MAX = 25;
 const EXPLAINED_MAX = 5;
 
 /** Returns the retained incidents, newest first. */
@@ -56,13 +55,6 @@ async function explain(
 
 /** Returns the events that can belong to an incident, oldest first. */
 async function readAll(client: Reader): Promise<readonly ClusterEvent[]> {
-  const all: ClusterEvent[] = [];
-  let request: ListEventsRequest = { types: INCIDENT_TYPES, limit: PAGE_SIZE };
-  for (let pages = 0; pages < PAGES_MAX; pages += 1) {
-    const { events, nextPage } = await client.listEvents(request);
-    all.push(...events);
-    if (nextPage === null) break;
-    request = { ...request, page: nextPage };
-  }
-  return withLongIncidents(all.toReversed());
+  const all = await Array.fromAsync(eventsOf(client, { types: INCIDENT_TYPES }));
+  return withQuorumOutages(withLongIncidents(all.toReversed()));
 }

@@ -2,6 +2,7 @@
 import type { CibVersion } from "@quorate/client";
 
 const INFINITE_SCORE = 1_000_000;
+const ZONE = new Intl.DateTimeFormat("en", { timeZoneName: "shortOffset" });
 
 export function durationText(ms: number): string {
   if (ms < 1_000) return `${Math.round(ms)} ms`;
@@ -18,10 +19,17 @@ export function ageText(ms: number): string {
   return hours < 48 ? `${hours} h ago` : `${Math.floor(hours / 24)} days ago`;
 }
 
-/** For example `2027-01-04 02:30:26`. */
+/** For example `2027-01-04 02:30:26 UTC+1`. */
 export function timeText(atMs: number): string {
   const local = new Date(atMs - new Date(atMs).getTimezoneOffset() * 60_000);
-  return local.toISOString().slice(0, 19).replace("T", " ");
+  const zone = ZONE.formatToParts(atMs).find(({ type }) => type === "timeZoneName")!.value;
+  const time = local.toISOString().slice(0, 19).replace("T", " ");
+  return `${time} ${zone.replace("GMT", "UTC").replace(/\+0$/, "")}`;
+}
+
+/** Shows the blanks at the ends of a value. */
+export function withVisibleEnds(value: string): string {
+  return value.replaceAll(/^\s+|\s+$/g, (blanks) => "␣".repeat(blanks.length));
 }
 
 export function scoreText(score: number): string {

@@ -10,10 +10,14 @@ import { replaceRoute, useRoute } from "./state/route.ts";
 
 type Login = { readonly session: SessionInfo } | { readonly notice: string | null };
 
+/** The link of `quorate console login` often opens in another tab than the one that asked for it. */
+const ASKED_PAGE = "asked-page";
+
 render(<App />, document.getElementById("app")!);
 
 function App(): VNode {
-  const [page, argument] = useRoute().path;
+  const { path, query } = useRoute();
+  const [page, argument] = path;
   const ticket = page === "login" ? argument : undefined;
   const [login, setLogin] = useState<Login | null>(null);
   useEffect(() => {
@@ -21,9 +25,16 @@ function App(): VNode {
     setLogin(null);
     void logIn(ticket).then((result) => {
       setLogin(result);
-      if (ticket !== undefined) replaceRoute("#/");
+      if (ticket === undefined) return;
+      const asked = query["next"] ?? localStorage.getItem(ASKED_PAGE);
+      localStorage.removeItem(ASKED_PAGE);
+      replaceRoute(asked !== null && /^#\/(?!login)/.test(asked) ? asked : "#/");
     });
   }, [ticket]);
+  useEffect(() => {
+    if (login !== null && "notice" in login && ticket === undefined)
+      localStorage.setItem(ASKED_PAGE, location.hash);
+  });
   if (login === null)
     return (
       <main class="login">

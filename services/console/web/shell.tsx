@@ -93,7 +93,9 @@ export function Shell(props: {
         {overview && (
           <ClusterContext.Provider value={{ ...live, overview, session, propose, announce }}>
             <ConnectionBanner />
-            <CurrentPage key={path.join("/")} path={path} />
+            <div class={isDisconnected ? "page stale" : "page"}>
+              <CurrentPage key={path.join("/")} path={path} />
+            </div>
             {proposal && <ActionDialog proposal={proposal} onClose={() => propose(null)} />}
           </ClusterContext.Provider>
         )}

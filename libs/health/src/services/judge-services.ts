@@ -90,6 +90,8 @@ function* shortfallsOf(
     const twice = leavesOf(top).find(
       (one) =>
         mayChange(one) &&
+        // Copies of a fence device harm nothing, and remain for a moment when its clone is deleted
+        one.agent.class !== "stonith" &&
         isActiveOnSeveral(one) &&
         !isHalfMigrated(cluster, one) &&
         !awaitsProbe(one),

@@ -5,11 +5,10 @@
 import { type Cib, isClusterStopRequested } from "@quorate/cib";
 import type { MonotonicMs } from "@quorate/core";
 import type { Finding } from "@quorate/health";
-import { type Replica, transientAttribute } from "@quorate/replica";
+import { type Replica, isAtRest, transientAttribute } from "@quorate/replica";
 import type { Readiness } from "../explain/readiness-report.ts";
 import { privateName } from "../node-state/private-attributes.ts";
 import { readinessFindings } from "../explain/readiness-findings.ts";
-import { isAtRest } from "../rolling/advance-run.ts";
 import { workingPeers } from "../node-state/working-peers.ts";
 import { RecoveryWait } from "./recovery-wait.ts";
 import { type TaskContext, isDc } from "./task-context.ts";

@@ -5,8 +5,8 @@
 import type { Cib } from "@quorate/cib";
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import { type Finding, acceptanceOf, blocksWork, copyFindings } from "@quorate/health";
-import { type RollingRun, isOpenRun } from "@quorate/replica";
-import { advanceRun, isAtRest } from "../rolling/advance-run.ts";
+import { type RollingRun, isAtRest, isOpenRun } from "@quorate/replica";
+import { advanceRun } from "../rolling/advance-run.ts";
 import type { ClusterSurvey } from "../rolling/cluster-survey.ts";
 import { SPARE_STEP, needsCurrentCopies } from "../rolling/common-phases.ts";
 import { unreachableNodes } from "../rolling/run-nodes.ts";

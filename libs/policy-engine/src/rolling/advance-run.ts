@@ -7,7 +7,14 @@
  */
 import { isClusterStopRequested } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import { RUN_PHASES, type RunNode, type RunPhase, type RunTurn, isOpenRun } from "@quorate/replica";
+import {
+  RUN_PHASES,
+  type RunNode,
+  type RunPhase,
+  type RunTurn,
+  isAtRest,
+  isOpenRun,
+} from "@quorate/replica";
 import { namesText } from "../explain/readiness-report.ts";
 import type { CommandDraft } from "../io/request-command.ts";
 import { advanceWork } from "./advance-work.ts";
@@ -79,12 +86,6 @@ function beginTurn(input: RunInput): CommandDraft | null {
     knownFailures: failuresOf(input).map(({ key }) => key),
   };
   return progress(input, { turn });
-}
-
-/** True if the run waits for an administrator. A paused run first finishes a drained node. */
-export function isAtRest({ state, turn }: RunInput["run"]): boolean {
-  if (state !== "paused") return state === "halted";
-  return turn === null || (!turn.isDrained && ["prepare", "check"].includes(turn.phase));
 }
 
 /** The cluster needs the drained node as soon as another is down. */

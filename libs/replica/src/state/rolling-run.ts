@@ -181,6 +181,12 @@ export function isOpenRun(run: Pick<RollingRun, "state"> | null): boolean {
   return run !== null && run.state !== "completed" && run.state !== "aborted";
 }
 
+/** True if the run waits for an administrator. A paused run first finishes a drained node. */
+export function isAtRest({ state, turn }: Pick<RollingRun, "state" | "turn">): boolean {
+  if (state !== "paused") return state === "halted";
+  return turn === null || (!turn.isDrained && ["prepare", "check"].includes(turn.phase));
+}
+
 /** Returns the run's name for messages, to follow "the". */
 export function runTitle(run: Pick<RollingRun, "kind"> & { readonly work?: Work | null }): string {
   const { kind, work } = run;

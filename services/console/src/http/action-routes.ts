@@ -19,6 +19,7 @@ const ACTION = z.strictObject({
   meta: z.optional(SETTINGS),
   group: z.optional(NAME),
   version: z.optional(z.strictObject({ adminEpoch: COUNT, epoch: COUNT, numUpdates: COUNT })),
+  withAccess: z.optional(z.boolean()),
   intents: z.optional(z.tuple([z.record(NAME, z.unknown())])),
 }) as z.ZodMiniType<Action>;
 const CONFIRMATION = z.strictObject({ action: ACTION, fingerprint: NAME });

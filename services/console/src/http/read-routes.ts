@@ -5,7 +5,9 @@ import { EVENT_SEVERITIES, QuorateError, parseNetwork } from "@quorate/core";
 import { propertyRows } from "@quorate/operations";
 import { Hono } from "hono/tiny";
 import * as z from "zod/mini";
+import { searchEvents } from "../event-reader.ts";
 import { listIncidents, readIncident } from "../incident-reader.ts";
+import { databaseRow, fileRow } from "../model/copy-rows.ts";
 import { definitionOf } from "../model/resource-definition.ts";
 import type { Reads } from "../model/responses.ts";
 import { checked } from "./request-guards.ts";
@@ -22,6 +24,7 @@ const EVENT_FILTER = z.object({
   resource: z.optional(NAME),
   severityMin: z.optional(z.enum(EVENT_SEVERITIES)),
   before: z.optional(POSITION),
+  q: z.optional(NAME),
 });
 const LIMIT = z.object({ limit: z.coerce.number().check(z.int(), z.gte(1), z.lte(1_000)) });
 const OPERATIONS_MAX = 40;
@@ -39,8 +42,13 @@ export function readRoutes(configured: Reads["addresses"]): Hono<SessionEnv> {
     );
   }
   add("readiness", NOTHING, (client) => client.readiness({ quick: true }));
-  // The nodes run their checks anew, and keep the results for the next read
-  routes.post("/check", async (c) => c.json(await c.var.client.readiness()));
+  // The cluster keeps the results of these checks for the next read
+  routes.post("/check", async (c) => {
+    const { client } = c.var;
+    const { isAdministrator: asksDevices } = await client.whoAmI();
+    await Promise.all([client.readiness(), asksDevices && client.rehearseFencing()]);
+    return c.json({ asksDevices });
+  });
   add("budget", NOTHING, (client) => client.budget());
   add("run", NOTHING, (client) => client.getRun());
   add("incidents", NOTHING, listIncidents);
@@ -57,10 +65,11 @@ export function readRoutes(configured: Reads["addresses"]): Hono<SessionEnv> {
     client.listAgents(standard),
   );
   add("agent", z.object({ name: NAME }), (client, { name }) => client.describeAgent(name));
-  add("events", EVENT_FILTER, (client, { type, before, ...filter }) => {
+  add("events", EVENT_FILTER, (client, { type, before, q, ...filter }) => {
     const [index, ordinal] = before?.split(".").map(Number) ?? [];
     const page = before === undefined ? undefined : { index, ordinal };
-    return client.listEvents({ ...filter, page, types: type ? [type] : [] } as ListEventsRequest);
+    const request = { ...filter, page, types: type ? [type] : [] } as ListEventsRequest;
+    return q === undefined ? client.listEvents(request) : searchEvents(client, request, q);
   });
   add("versions", LIMIT, (client, query) => client.cibHistory(query));
   add("addresses", NOTHING, async (client) => {
@@ -74,5 +83,7 @@ export function readRoutes(configured: Reads["addresses"]): Hono<SessionEnv> {
     return propertyRows({ root: makeElement("cib", {}, [parsed.value]) }, { all: true });
   });
   add("recipients", NOTHING, (client) => client.listRecipients());
+  add("databases", NOTHING, async (client) => (await client.databases()).map(databaseRow));
+  add("files", NOTHING, async (client) => (await client.listFiles()).map(fileRow));
   return routes;
 }

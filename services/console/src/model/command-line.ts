@@ -54,7 +54,12 @@ function wordsOf(action: Action, privateNames: readonly string[]): readonly stri
     case "update":
       return ["resource", kind, resource, ...settings(action, privateNames)];
     case "revert":
-      return ["cib", kind, `${version?.adminEpoch}.${version?.epoch}`];
+      return [
+        "cib",
+        kind,
+        `${version?.adminEpoch}.${version?.epoch}`,
+        ...(action.withAccess ? ["--access"] : []),
+      ];
     case "intents":
       return editWords(editOf(action));
   }

@@ -1,12 +1,14 @@
 /** Finds the events of an incident, including those that the cluster does not tag. Pure. */
 import type { ClusterEvent } from "@quorate/client";
 import { compareEvents } from "@quorate/core";
+import { QUORUM_RESTORED } from "./quorum-outages.ts";
 import { OPERATION_TYPES, silentSinceMs } from "./timeline.ts";
 
 /** The events that this file needs. */
 export const INCIDENT_TYPES: readonly string[] = [
   "node.*",
   "dc.elected",
+  QUORUM_RESTORED,
   "fencing.*",
   "resource.*",
   "group.*",
@@ -15,6 +17,11 @@ export const INCIDENT_TYPES: readonly string[] = [
   "cluster.problem",
   "cluster.problem-ended",
 ];
+
+/** True if the event may begin or change an incident. */
+export function affectsIncidents({ type, incident }: ClusterEvent): boolean {
+  return incident !== undefined || type === QUORUM_RESTORED || type === "resource.started";
+}
 
 /** The kinds of problem which mean that a resource does not provide its service. */
 const OUTAGES = /^resource-(?:stopped|blocked|failed|unpromoted)$/;

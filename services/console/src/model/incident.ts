@@ -1,6 +1,7 @@
 /** Summarizes the events of one incident. Pure. */
 import type { ClusterEvent } from "@quorate/client";
 import type { Condition } from "./condition.ts";
+import { QUORUM_RESTORED, isStopWithoutQuorum, periodOf } from "./quorum-outages.ts";
 
 export interface IncidentSummary {
   readonly id: string;
@@ -11,6 +12,8 @@ export interface IncidentSummary {
   readonly outcome: Condition;
   /** The resources that failed, failed over, were promoted or stayed down. */
   readonly resources: readonly string[];
+  /** Lists the events in a terminal. */
+  readonly command: string;
 }
 
 const OUTCOMES: Readonly<Record<string, Condition>> = {
@@ -32,6 +35,7 @@ const FAILED_AGAIN: Condition = { label: "Failed again", tone: "warning" };
 export function summarize(id: string, events: readonly ClusterEvent[]): IncidentSummary {
   const own = events.filter(({ incident }) => incident === id);
   const first = own[0]!;
+  if (own.some(({ type }) => type === QUORUM_RESTORED)) return summarizeOutage(id, events);
   const affected = events.filter(({ type }) =>
     /^resource\.(?:failed|promoted)$|^group\.|^cluster\.problem$/.test(type),
   );
@@ -42,7 +46,39 @@ export function summarize(id: string, events: readonly ClusterEvent[]): Incident
     cause: first.message,
     outcome: outcomeOf(id, events),
     resources: [...new Set(affected.flatMap(({ resource }) => resource ?? []))],
+    command: `quorate events --incident ${id}`,
   };
+}
+
+/** Whatever has started after a period without quorum was down during it. */
+function summarizeOutage(id: string, events: readonly ClusterEvent[]): IncidentSummary {
+  const reports = events.filter(({ type }) => type === QUORUM_RESTORED);
+  const atMs = Math.min(...reports.map((one) => periodOf(one).startMs));
+  const nodes = [...new Set(reports.flatMap(({ node }) => node ?? []))].toSorted().join(", ");
+  const changed = events.filter(({ type }) => /^resource\.(?:stopped|started|failed)$/.test(type));
+  const losses = events.filter(({ type }) => type === "node.lost");
+  const recovery = outcomeOf(id, events);
+  const isSettled = losses.length === 0 || ["ok", "off"].includes(recovery.tone);
+  return {
+    id,
+    atMs,
+    title: `${nodes} had no quorum${losses.length === 0 ? "" : `, and ${titleOf(losses)}`}`,
+    cause: [...reports, ...losses].map(({ message }) => message).join(". "),
+    outcome: isSettled ? outcomeOfStops(changed) : recovery,
+    resources: [...new Set(changed.flatMap(({ group, resource }) => group ?? resource ?? []))],
+    command: `quorate events --since ${new Date(atMs).toISOString().replace(/\.\d+/, "")}`,
+  };
+}
+
+function outcomeOfStops(changed: readonly ClusterEvent[]): Condition {
+  const isRestarted = (stop: ClusterEvent): boolean =>
+    changed.some(
+      ({ type, resource, atMs }) =>
+        type === "resource.started" && resource === stop.resource && atMs > stop.atMs,
+    );
+  const down = changed.filter(isStopWithoutQuorum).find((stop) => !isRestarted(stop));
+  if (down !== undefined) return { label: `${down.resource} was not restarted`, tone: "critical" };
+  return { label: changed.length > 0 ? "Services were down" : "Quorum restored", tone: "warning" };
 }
 
 function titleOf(events: readonly ClusterEvent[]): string {

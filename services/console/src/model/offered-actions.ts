@@ -24,7 +24,7 @@ export function isOffered(
       return isAble(abilities, "maintain-cluster");
     case "enable":
     case "disable":
-      return isAble(abilities, "enable", resource);
+      return isAble(abilities, kind, resource);
     case "clear":
       return isAble(abilities, "move", resource) || isAble(abilities, "ban", resource);
     case "update":

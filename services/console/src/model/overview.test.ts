@@ -84,3 +84,10 @@ test("a witness counts as online while it votes", () => {
     { online: false, tone: "warning" },
   ]);
 });
+
+test("a warning that does not change the verdict is a note", () => {
+  const conditions = [finding("guest-needs-libvirt", { id: "vm", resource: "vm" })];
+  expect(conditions).toMatchObject([{ severity: "warning" }]);
+  const overview = overviewOf(fakeClusterStatus({ conditions }));
+  expect(overview).toMatchObject({ problems: [], notes: [{ severity: "warning" }] });
+});

@@ -1,11 +1,11 @@
 /** Lists the cluster's conditions, each with the action that the console offers for it. Pure. */
-import type { Action, ClusterStatus } from "@quorate/client";
+import type { Action } from "@quorate/client";
 import { type Condition, entryName } from "@quorate/health";
 import { commandLine } from "./command-line.ts";
 
 export interface ProblemRow extends Pick<
   Condition,
-  "severity" | "node" | "text" | "command" | "accepted"
+  "severity" | "node" | "resource" | "text" | "command" | "accepted"
 > {
   readonly action?: Action;
 }
@@ -15,13 +15,14 @@ export interface ProblemRow extends Pick<
  * a hundred stopped resources do not hide their cause.
  */
 export function problemRows(
-  { conditions }: ClusterStatus,
+  conditions: readonly Condition[],
   { isLarge = false }: { readonly isLarge?: boolean } = {},
 ): readonly ProblemRow[] {
   const kinds = isLarge ? [...Map.groupBy(conditions, entryName).values()] : [];
   return [...new Set([...kinds.map((alike) => alike[0]!), ...conditions])].map((condition) => {
-    const { severity, node, text, detail, command, accepted } = condition;
-    const row = { severity, node, text: detail ?? text, command, ...(accepted && { accepted }) };
+    const { severity, node, resource, text, detail, command, accepted } = condition;
+    const texts = { text: detail ?? text, command };
+    const row: ProblemRow = { severity, node, resource, ...texts, ...(accepted && { accepted }) };
     const action = actionFor(condition);
     return action === null ? row : { ...row, action, command: commandLine(action) };
   });

@@ -13,6 +13,7 @@ import type {
 } from "@quorate/client";
 import type { Abilities } from "@quorate/core";
 import type { PropertyRow } from "@quorate/operations";
+import type { DatabaseRow, FileRow } from "./copy-rows.ts";
 import type { IncidentSummary } from "./incident.ts";
 import type { ResourceDefinition } from "./resource-definition.ts";
 import type { Timeline } from "./timeline.ts";
@@ -36,6 +37,8 @@ export interface Reads {
   addresses: readonly NodeAddress[];
   properties: readonly PropertyRow[];
   recipients: readonly RecipientStatus[];
+  databases: readonly DatabaseRow[];
+  files: readonly FileRow[];
 }
 
 export interface NodeAddress {

@@ -12,6 +12,11 @@ const RUN = {
   })),
 };
 
+test("a paused drill says so only once its node is back", () => {
+  const labelOf = (turn) => progressOf({ ...RUN, kind: "drill", state: "paused", turn }).label;
+  expect([labelOf(RUN.turn), labelOf(null)]).toEqual(["Pausing", "Paused"]);
+});
+
 test.each([
   [{ state: "running" }, "pause abort", "Done, Updating, Waiting"],
   [{ state: "paused", kind: "drill" }, "resume abort", "Done, Fencing, Waiting"],

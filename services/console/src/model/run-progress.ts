@@ -1,5 +1,6 @@
 /** Describes a rolling run, and the orders that it can take now. Pure. */
 import type { RollingRun, RunControl, RunWork } from "@quorate/client";
+import { isAtRest } from "@quorate/replica";
 import type { Condition } from "./condition.ts";
 
 export interface RunProgress extends Condition {
@@ -49,6 +50,7 @@ export function progressOf(run: RollingRun): RunProgress {
     unit: "nodes",
     totalCount: run.nodes.length,
     ...STATES[run.state],
+    ...(run.state === "paused" && !isAtRest(run) && { label: "Pausing", tone: "busy" }),
     isOpen: run.endedAtMs === null,
     finishedCount: run.nodes.filter(({ outcome }) => outcome !== "pending").length,
     nodes: run.nodes.map((one) => ({

@@ -70,6 +70,13 @@ function spanOf(event: ClusterEvent, all: readonly ClusterEvent[]): Span | null 
       const loss = all.find((other) => other.type === "node.lost" && other.node === node);
       return { ...span, kind: "suspicion", label: "Suspected", endMs: loss?.atMs ?? null };
     }
+    case "quorum.restored":
+      return {
+        ...span,
+        kind: "failure",
+        label: "Without quorum",
+        startMs: atMs - Number(data["durationMs"]),
+      };
     case "dc.elected":
       return { ...span, node: data["dc"] ?? span.node, kind: "election", label: "Elected as DC" };
     case "fencing.started":

@@ -54,7 +54,9 @@ export function ActionDialog({
     try {
       await post("apply", { action, fingerprint: phase.preview.fingerprint });
       announce(`Applied: ${titleOf(action)}`);
-      dialog.current?.close();
+      // After Escape, the user has gone on to something else
+      if (dialog.current?.open !== true) return;
+      dialog.current.close();
       if (proposal.next !== undefined) location.assign(proposal.next);
     } catch (error) {
       const failure = error as ApiError;
@@ -72,6 +74,17 @@ export function ActionDialog({
         <fieldset class="row" disabled={isApplying}>
           <MoveOptions action={action} onChange={previewAgain} />
         </fieldset>
+      )}
+      {action.kind === "revert" && (
+        <label>
+          <input
+            type="checkbox"
+            disabled={isApplying}
+            checked={action.withAccess === true}
+            onChange={() => previewAgain({ ...action, withAccess: action.withAccess !== true })}
+          />{" "}
+          Also restore the users and roles (<code>--access</code>)
+        </label>
       )}
       <div class="stack" aria-live="polite">
         {phase.name === "previewing" && <Loading what="the preview" />}

@@ -1,15 +1,21 @@
 /** A form for a resource's parameters and meta attributes, built from its agent's metadata. */
 import type { Action, AgentMetaData } from "@quorate/client";
-import { isSecretName } from "@quorate/core";
+import { SECRET_MASK, isSecretName } from "@quorate/core";
 import type { ComponentChildren, VNode } from "preact";
 import { useId, useState } from "preact/hooks";
 import type { Values } from "../../src/model/edits.ts";
+import { Badge } from "../components/badge.tsx";
 import { Section } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
+import { withVisibleEnds } from "../format.ts";
 import { useCluster } from "../state/cluster.ts";
 import { href } from "../state/route.ts";
 
-export type Setting = Partial<AgentMetaData["parameters"][number]> & { readonly name: string };
+export type Setting = Partial<AgentMetaData["parameters"][number]> & {
+  readonly name: string;
+  /** Unlike `options`, these do not limit the value. */
+  readonly suggestions?: readonly string[];
+};
 
 const META: readonly Setting[] = [
   {
@@ -123,10 +129,13 @@ export function Field(props: {
   const { setting, value, isEnforced = false, onChange } = props;
   const { name, type, required, shortDescription, longDescription } = setting;
   const id = useId();
+  // The first value is the stored one
+  const [isHidden] = useState(value === SECRET_MASK);
   const choices = type === "boolean" ? ["true", "false"] : (setting.options ?? []);
   const control = {
     id,
     value,
+    list: setting.suggestions && `${id}-list`,
     required: isEnforced,
     "aria-describedby": `${id}-hint`,
     onInput: (event: { currentTarget: { value: string } }) => onChange(event.currentTarget.value),
@@ -137,20 +146,32 @@ export function Field(props: {
     ) : (
       <input {...control} type="text" autocomplete="off" autocapitalize="off" spellcheck={false} />
     );
+  const visible =
+    choices.length === 0 ? (
+      input
+    ) : (
+      <select {...control}>
+        {[...new Set(["", ...choices, value])].map((choice) => (
+          <option value={choice}>{choice || "Default"}</option>
+        ))}
+      </select>
+    );
   return (
     <div class="field">
       <label for={id}>
         {name}
         {required && <span class="muted"> (required)</span>}
       </label>
-      {choices.length === 0 ? (
-        input
-      ) : (
-        <select {...control}>
-          {[...new Set(["", ...choices, value])].map((choice) => (
-            <option value={choice}>{choice || "Default"}</option>
+      {isHidden ? <HiddenValue id={id} name={name} value={value} onChange={onChange} /> : visible}
+      {setting.suggestions && (
+        <datalist id={`${id}-list`}>
+          {setting.suggestions.map((one) => (
+            <option value={one} />
           ))}
-        </select>
+        </datalist>
+      )}
+      {withVisibleEnds(value) !== value && (
+        <Badge label="Begins or ends with a blank" tone="warning" />
       )}
       <small id={`${id}-hint`}>
         {shortDescription}
@@ -163,5 +184,32 @@ export function Field(props: {
         </details>
       )}
     </div>
+  );
+}
+
+/** The field of a stored secret. It is empty, so that nothing can be typed beside the mask. */
+function HiddenValue(props: {
+  id: string;
+  name: string;
+  value: string;
+  onChange: (value: string) => void;
+}): VNode {
+  const { id, name, value, onChange } = props;
+  const isRemoved = value === "";
+  return (
+    <>
+      <input
+        id={id}
+        type="password"
+        autocomplete="new-password"
+        aria-describedby={`${id}-hint`}
+        placeholder={isRemoved ? "removed" : "unchanged"}
+        value={value === SECRET_MASK ? "" : value}
+        onInput={(event) => onChange(event.currentTarget.value || SECRET_MASK)}
+      />
+      <button type="button" class="inline" onClick={() => onChange(isRemoved ? SECRET_MASK : "")}>
+        {isRemoved ? "Keep" : "Remove"} the stored {name}
+      </button>
+    </>
   );
 }

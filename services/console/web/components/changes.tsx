@@ -1,5 +1,6 @@
 import type { ConfigChange } from "@quorate/client";
 import type { VNode } from "preact";
+import { withVisibleEnds } from "../format.ts";
 
 /** The difference between two configurations. */
 export function Changes({ changes }: { changes: readonly ConfigChange[] }): VNode {
@@ -9,8 +10,8 @@ export function Changes({ changes }: { changes: readonly ConfigChange[] }): VNod
         <li>
           <strong>{subject}</strong>{" "}
           <span class="muted">{kind === "changed" ? setting : kind}</span>
-          {before && <del>− {before}</del>}
-          {after && <ins>+ {after}</ins>}
+          {before && <del>− {withVisibleEnds(before)}</del>}
+          {after && <ins>+ {withVisibleEnds(after)}</ins>}
         </li>
       ))}
     </ul>

@@ -2,11 +2,12 @@ import type { ClusterEvent, EventSeverity } from "@quorate/client";
 import { eventPosition } from "@quorate/core";
 import type { VNode } from "preact";
 import type { Condition } from "../../src/model/condition.ts";
+import { type EventText, eventText } from "../../src/model/event-text.ts";
 import { href, useRoute } from "../state/route.ts";
 import { Badge } from "./badge.tsx";
 import { Table } from "./layout.tsx";
 import { Empty } from "./states.tsx";
-import { Message, Time } from "./text.tsx";
+import { Links, Message, Time } from "./text.tsx";
 
 export const SEVERITIES: Readonly<Record<EventSeverity, Condition>> = {
   info: { label: "Info", tone: "off" },
@@ -30,7 +31,7 @@ export function EventTable({ events }: { events: readonly ClusterEvent[] }): VNo
           </td>
           <td class="muted">{event.type}</td>
           <td>
-            <Message text={event.message} />{" "}
+            <Text {...eventText(event)} />{" "}
             {event.incident && !isIncidentPage && (
               <a href={href(["incidents", event.incident])}>Timeline</a>
             )}
@@ -38,5 +39,27 @@ export function EventTable({ events }: { events: readonly ClusterEvent[] }): VNo
         </tr>
       ))}
     </Table>
+  );
+}
+
+function Text({ message, rest, resource, facts }: EventText): VNode {
+  return (
+    <>
+      <Message text={message} />
+      {rest && (
+        <details>
+          <summary>Show the rest</summary>
+          <Message text={rest} />
+        </details>
+      )}
+      {(resource !== null || facts.length > 0) && (
+        <p class="row">
+          {resource !== null && <Links to="resources" names={[resource]} />}
+          {facts.map((fact) => (
+            <code>{fact}</code>
+          ))}
+        </p>
+      )}
+    </>
   );
 }

@@ -1,6 +1,7 @@
 /** The frames of pages, sections and tables. */
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
+import { stalenessOf } from "../../src/model/other-consoles.ts";
 import { useCluster } from "../state/cluster.ts";
 
 interface Frame {
@@ -12,9 +13,11 @@ interface Frame {
 }
 
 export function Page({ title, aside, actions, children }: Frame): VNode {
-  const { cluster } = useCluster().overview;
+  const { overview, isDisconnected } = useCluster();
+  const parts = [stalenessOf(overview, isDisconnected) ?? [], title, overview.cluster, "Quorate"];
+  const fullTitle = parts.flat().join(" · ");
   const heading = useRef<HTMLHeadingElement>(null);
-  useEffect(() => void (document.title = `${title} · ${cluster} · Quorate`), [title]);
+  useEffect(() => void (document.title = fullTitle), [fullTitle]);
   // Moving the focus tells a screen reader that the page has changed
   useEffect(() => {
     heading.current?.focus({ preventScroll: true });

@@ -12,21 +12,27 @@ export function ResourceTable({ rows }: { rows: readonly ResourceRow[] }): VNode
     const shown = new Set(rows.map(({ id }) => id));
     return (
       <Table kind="resources" columns={["Resource", "State", "Nodes", "Agent"]}>
-        {rows.map(({ id, parents, label, tone, nodes, promotedOn, agent, kind, migration }) => (
-          <tr key={id}>
-            <th scope="row" class={`depth-${parents.filter((parent) => shown.has(parent)).length}`}>
-              <a href={href(["resources", id])}>{id}</a>
-            </th>
-            <td>
-              <Badge label={label} tone={tone} />
-            </td>
-            <td>
-              {migration ? <MigrationEnds {...migration} /> : <Links to="nodes" names={nodes} />}
-              {promotedOn.length > 0 && `; promoted on ${promotedOn.join(", ")}`}
-            </td>
-            <td class="muted">{agent ?? kind}</td>
-          </tr>
-        ))}
+        {rows.map(
+          ({ id, parents, label, tone, nodes, promotedOn, agent, kind, migration, isUnknown }) => (
+            <tr key={id}>
+              <th
+                scope="row"
+                class={`depth-${parents.filter((parent) => shown.has(parent)).length}`}
+              >
+                <a href={href(["resources", id])}>{id}</a>
+              </th>
+              <td>
+                <Badge label={label} tone={tone} />
+              </td>
+              <td>
+                {isUnknown && <span class="muted">last known: </span>}
+                {migration ? <MigrationEnds {...migration} /> : <Links to="nodes" names={nodes} />}
+                {promotedOn.length > 0 && `; promoted on ${promotedOn.join(", ")}`}
+              </td>
+              <td class="muted">{agent ?? kind}</td>
+            </tr>
+          ),
+        )}
       </Table>
     );
   }, [rows]);

@@ -17,7 +17,9 @@ const SEVERITIES: readonly Choice[] = [
 export function EventsPage(): VNode {
   const { nodes, resources } = useCluster().overview;
   const { query } = useRoute();
-  const loaded = useRead("events", query, { revision: useEventRevision(), restMs: 100 });
+  // A search may read all retained events, which must not slow a failover down
+  const restMs = query["q"] ? 3_000 : 100;
+  const loaded = useRead("events", query, { revision: useEventRevision(), restMs });
   const older = loaded.data?.nextPage;
   const filter = (label: string, name: string, choices: readonly Choice[]): VNode => (
     <Select
@@ -31,6 +33,15 @@ export function EventsPage(): VNode {
     <Page title="Events">
       <div class="card">
         <div class="filters row" role="search">
+          <input
+            type="search"
+            aria-label="Search events"
+            placeholder="Search by text"
+            maxLength={255}
+            key={query["q"]}
+            defaultValue={query["q"] ?? ""}
+            onChange={(event) => setFilters({ q: event.currentTarget.value, before: "" })}
+          />
           {filter("Severity", "severityMin", SEVERITIES)}
           {filter(
             "Type",

@@ -29,7 +29,7 @@ export function IncidentPage(props: { id: string }): VNode {
       }
     >
       <Await loaded={loaded} what="the incident">
-        {({ summary: { cause }, timeline, events, explanations }) => (
+        {({ summary: { cause, command }, timeline, events, explanations }) => (
           <>
             <Section title="Timeline">
               <TimelineChart timeline={timeline} />
@@ -47,7 +47,7 @@ export function IncidentPage(props: { id: string }): VNode {
                 ))}
               </div>
             </Section>
-            <Section title="Events" actions={<Command line={`quorate events --incident ${id}`} />}>
+            <Section title="Events" actions={<Command line={command} />}>
               <EventTable events={events} />
             </Section>
           </>

@@ -1,4 +1,5 @@
 import type { VNode } from "preact";
+import { affectsIncidents } from "../../src/model/incident-events.ts";
 import { Badge } from "../components/badge.tsx";
 import { Page, Table } from "../components/layout.tsx";
 import { Await, Empty } from "../components/states.tsx";
@@ -8,7 +9,7 @@ import { href } from "../state/route.ts";
 import { useRead } from "../state/use-read.ts";
 
 export function IncidentsPage(): VNode {
-  const revision = useEventRevision(({ incident }) => incident !== undefined);
+  const revision = useEventRevision(affectsIncidents);
   const loaded = useRead("incidents", {}, { revision, restMs: 1_000 });
   return (
     <Page title="Incidents">

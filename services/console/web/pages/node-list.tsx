@@ -55,7 +55,10 @@ function Tiles({ nodes }: { nodes: readonly NodeRow[] }): VNode {
             {node.name === dc && <span class="tag">DC</span>}
           </span>
           <Badge label={node.label} tone={node.tone} />
-          <small>{countText(node.resourceCount, "resource")}</small>
+          <small>
+            {node.isUnseen && "last known: "}
+            {countText(node.resourceCount, "resource")}
+          </small>
           <PowerButton node={node} />
         </li>
       ))}

@@ -17,9 +17,12 @@ export function NodePage({ node }: { node: NodeRow }): VNode {
   const { overview } = useCluster();
   const readiness = useReadiness();
   const rows = overview.resources.filter(({ nodes }) => nodes.includes(name));
-  const conditions = overview.problems.filter((one) => one.node === name);
-  const problems = conditions.filter(({ severity }) => severity !== "info");
-  const notes = conditions.filter(({ severity }) => severity === "info");
+  const problems = overview.problems.filter((one) => one.node === name);
+  const notes = overview.notes.filter((one) => one.node === name);
+  const networkStates = node.networks.map(({ network, card, ...condition }) => [
+    `Network ${network}${card ? ` on ${card}` : ""}`,
+    <Badge {...condition} />,
+  ]);
   const linkStates = links.map((link) => [
     `Link ${link.name} from ${overview.node}`,
     link.up ? <Badge label="Up" tone="ok" /> : <Badge label="Down" tone="critical" />,
@@ -48,7 +51,7 @@ export function NodePage({ node }: { node: NodeRow }): VNode {
           Address: <Address node={name} />,
           Version: node.version ?? <span class="muted">unknown</span>,
           "Designated Controller": overview.dc === name ? "Yes" : "No",
-          ...Object.fromEntries(linkStates),
+          ...Object.fromEntries([...linkStates, ...networkStates]),
           History: <a href={href(["events"], { node: name })}>Events of {name}</a>,
         }}
       />

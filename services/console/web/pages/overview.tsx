@@ -59,14 +59,13 @@ export function OverviewPage(): VNode {
 
 function Problems(): VNode | null {
   const { overview, isDisconnected } = useCluster();
-  const rows = overview.problems.filter(({ severity }) => severity !== "info");
+  const rows = overview.problems;
   if (rows.length > 0) return <Conditions title="Problems" rows={rows} />;
   return isDisconnected ? null : <Notice tone="ok" title="No problems" />;
 }
 
-/** Accepted and deliberate states, past failures and advice. */
 function Notes(): VNode | null {
-  const rows = useCluster().overview.problems.filter(({ severity }) => severity === "info");
+  const rows = useCluster().overview.notes;
   return rows.length === 0 ? null : <Conditions title="Notes" rows={rows} />;
 }
 

@@ -16,13 +16,20 @@ export function ReadinessPage(): VNode {
   const [isChecking, setChecking] = useState(false);
   async function check(): Promise<void> {
     setChecking(true);
-    await post("check", {}).then(readiness.retry, ({ message }: ApiError) => announce(message));
+    await post<{ asksDevices: boolean }>("check", {}).then(
+      ({ asksDevices }) =>
+        asksDevices || announce("Only an administrator can ask the fence devices"),
+      ({ message }: ApiError) => announce(message),
+    );
+    readiness.retry();
     setChecking(false);
   }
   return (
     <Page
       title="Failover readiness"
-      aside={<ReadinessBadge loaded={readiness} />}
+      aside={
+        <ReadinessBadge loaded={{ ...readiness, isOutdated: readiness.isOutdated || isChecking }} />
+      }
       actions={
         <button type="button" disabled={isChecking || isDisconnected} onClick={check}>
           {isChecking ? "Checking…" : "Check now"}

@@ -7,6 +7,7 @@ import { Field, SettingsForm } from "../actions/settings-form.tsx";
 import { Page, Section } from "../components/layout.tsx";
 import { type Choice, Select } from "../components/select.tsx";
 import { Await } from "../components/states.tsx";
+import { useCluster } from "../state/cluster.ts";
 import { setFilters, useRoute } from "../state/route.ts";
 import { useRead } from "../state/use-read.ts";
 
@@ -24,6 +25,8 @@ export function NewResourcePage(): VNode {
   const installed = useRead("agents", { standard });
   const [resource, setResource] = useState("");
   const [group, setGroup] = useState("");
+  const { resources } = useCluster().overview;
+  const suggestions = resources.filter(({ kind }) => kind === "group").map(({ id }) => id);
   return (
     <Page title="New resource">
       <Section title="Type" aside={installed.data && `agents installed on ${installed.data.node}`}>
@@ -57,7 +60,7 @@ export function NewResourcePage(): VNode {
               <Section title="Identity">
                 <div class="fields">
                   <Field setting={ID} value={resource} onChange={setResource} isEnforced />
-                  <Field setting={GROUP} value={group} onChange={setGroup} />
+                  <Field setting={{ ...GROUP, suggestions }} value={group} onChange={setGroup} />
                 </div>
               </Section>
             </SettingsForm>

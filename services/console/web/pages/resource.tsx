@@ -6,10 +6,13 @@ import type { ResourceRow } from "../../src/model/overview.ts";
 import type { ResourceDefinition } from "../../src/model/resource-definition.ts";
 import { ActionButton } from "../actions/action-button.tsx";
 import { Badge } from "../components/badge.tsx";
+import { Conditions } from "../components/conditions.tsx";
+import { DatabaseCopies } from "../components/database-copies.tsx";
 import { Facts, Page, Section, Table } from "../components/layout.tsx";
 import { MigrationEnds, ResourceTable } from "../components/resource-table.tsx";
 import { Await, Empty } from "../components/states.tsx";
 import { Links } from "../components/text.tsx";
+import { withVisibleEnds } from "../format.ts";
 import { useCluster } from "../state/cluster.ts";
 import { href } from "../state/route.ts";
 import { useRead } from "../state/use-read.ts";
@@ -24,6 +27,9 @@ export function ResourcePage({ row }: { row: ResourceRow }): VNode {
   const { description = "", moves = [], meta } = definition.data ?? {};
   const isMaintenance = /^(?:true|yes|on|y|1)$/i.test(meta?.["maintenance"] ?? "");
   const members = overview.resources.filter((other) => other.parents.includes(id));
+  const problems = overview.problems.filter(
+    ({ resource }) => resource === (parents[0] ?? id) || resource === id,
+  );
   return (
     <Page
       title={id}
@@ -46,17 +52,19 @@ export function ResourcePage({ row }: { row: ResourceRow }): VNode {
       }
     >
       {description && <p class="muted">{description}</p>}
+      {problems.length > 0 && <Conditions title="Problems" rows={problems} />}
       <Facts
         items={{
           ...(row.migration
             ? { Migrates: <MigrationEnds {...row.migration} /> }
-            : { "Runs on": <Links to="nodes" names={nodes} /> }),
+            : { [row.isUnknown ? "Last ran on" : "Runs on"]: <Links to="nodes" names={nodes} /> }),
           ...(promotedOn.length > 0 && { "Promoted on": <Links to="nodes" names={promotedOn} /> }),
           [agent ? "Agent" : "Kind"]: agent ?? kind,
           ...(parents.length > 0 && { "Member of": <Links to="resources" names={parents} /> }),
           History: <a href={href(["events"], { resource: id })}>Events of {id}</a>,
         }}
       />
+      {row.isDatabase && <DatabaseCopies resource={id} />}
       {members.length > 0 && (
         <Section title="Members">
           <ResourceTable rows={members} />
@@ -89,7 +97,7 @@ function Settings({ parameters, meta }: ResourceDefinition): VNode {
         <tr>
           <th scope="row">{name}</th>
           <td>
-            <code>{value}</code>
+            <code>{withVisibleEnds(value!)}</code>
           </td>
         </tr>
       ))}

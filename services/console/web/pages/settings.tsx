@@ -6,6 +6,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { Condition } from "../../src/model/condition.ts";
 import { Badge } from "../components/badge.tsx";
 import { Page, Section, Table } from "../components/layout.tsx";
+import { SharedFiles } from "../components/shared-files.tsx";
 import { Await, Empty } from "../components/states.tsx";
 import { Message, Time } from "../components/text.tsx";
 import { useCluster } from "../state/cluster.ts";
@@ -24,6 +25,7 @@ export function SettingsPage(): VNode {
   return (
     <Page title="Settings">
       <Recipients />
+      <SharedFiles />
       <Properties />
     </Page>
   );

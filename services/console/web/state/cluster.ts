@@ -43,12 +43,12 @@ export function useEventRevision(
 export function useStateRevision(): string {
   const { overview, connections } = useCluster();
   return useMemo(() => {
-    const { version, votes, nodes, resources, problems } = overview;
+    const { version, votes, nodes, resources, problems, notes } = overview;
     const states = [
       nodes.map(({ label }) => label),
       resources.map((row) => [row.label, row.nodes]),
     ];
-    return JSON.stringify([connections, version, votes, problems.length, states]);
+    return JSON.stringify([connections, version, votes, problems.length, notes.length, states]);
   }, [overview, connections]);
 }
 

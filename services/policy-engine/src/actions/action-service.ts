@@ -8,6 +8,7 @@ import {
   type Cib,
   type CibOperation,
   type ConfigChange,
+  type MoveSpec,
   type XmlElement,
   child,
   epochText,
@@ -74,6 +75,7 @@ interface Plan {
   readonly statuses?: readonly StatusChange[];
   readonly warnings?: readonly string[];
   readonly request?: ChangeRequest;
+  readonly moves?: readonly MoveSpec[];
 }
 
 const PROBE_WARNING =
@@ -97,7 +99,8 @@ export function createActionService(parts: ActionParts): RpcService {
     if (kind === "revert") {
       const masks = isRestricted(replica.cib, host.caller) ? agentSecrets : null;
       const version = cibVersionFromProto(required(action, "version"));
-      return planRevert(replica, version, masks, clock.wallMs());
+      const target = { version, withAccess: action.withAccess === true };
+      return planRevert(replica, target, masks, clock.wallMs());
     }
     const request = { ...requestOf(action, clock.wallMs()), dryRun: true };
     const planned = await performChange(request, { ...host, read: async () => cib });
@@ -107,6 +110,7 @@ export function createActionService(parts: ActionParts): RpcService {
       statuses: transientRemovals(planned.transient),
       warnings,
       request,
+      moves: planned.moves,
     };
   }
 
@@ -118,7 +122,8 @@ export function createActionService(parts: ActionParts): RpcService {
     const { caller } = host;
     const real = await host.latest();
     const cib = isRestricted(real, caller) ? await host.readable(real) : real;
-    const { document, statuses = [], warnings = [], request } = await planAction(action, cib, host);
+    const planned = await planAction(action, cib, host);
+    const { document, statuses = [], warnings = [], request, moves = [] } = planned;
     const [from, to] = [child(cib.root, "configuration")!, child(document, "configuration")!];
     const { changes } = await compareConfigurations({ from, to }, agentSecrets);
     const operation = changes.length === 0 ? null : replacementBy(document);
@@ -141,7 +146,7 @@ export function createActionService(parts: ActionParts): RpcService {
       operation: isGuess ? operation : admitted,
       statuses,
       checksReadiness,
-      isMove: request?.intents.some(({ kind }) => kind === "move" || kind === "ban") === true,
+      moves,
     };
     const input = editableInput({ ...replica, cib: real });
     const predicted = await analyst.run(

@@ -36,7 +36,7 @@ export function agentCalls(parts: {
       return { node, agents: await installedAgents(agentEnvironment(config), standard) };
     }, log),
     describeAgent: rpcHandler(async ({ agent }: DescribeAgentRequestProto) => {
-      const { definitionOf, findAgent, metaDataOf, serviceMetaData } =
+      const { definitionOf, deviceMetaData, findAgent, metaDataOf, serviceMetaData } =
         await import("@quorate/agent-discovery");
       if (describing >= CONCURRENT_MAX)
         throw new QuorateError("QUORATE_OVERLOADED", "too many agents are being described at once");
@@ -46,7 +46,9 @@ export function agentCalls(parts: {
         const metadata = await metaDataOf(environment, agent);
         if (metadata === null && (await findAgent(environment, agent)).kind !== "found")
           throw new QuorateError("QUORATE_NOT_FOUND", `${node} has no agent ${agent}`);
-        return { metadata: metadata ?? (await serviceMetaData(environment, definitionOf(agent))) };
+        const definition = definitionOf(agent);
+        const own = deviceMetaData(definition, metadata);
+        return { metadata: own ?? metadata ?? (await serviceMetaData(environment, definition)) };
       } finally {
         describing -= 1;
       }

@@ -54,7 +54,8 @@ const FILES: Readonly<Record<string, string | Uint8Array>> = {
     " node {\n  ring0_addr: 10.0.0.2\n  ring1_addr: 10.1.0.2\n  nodeid: 2\n }",
     "}",
   ].join("\n"),
-  authkey: randomBytes(256),
+  // The first byte is never text, and starts no comment
+  authkey: randomBytes(256).fill(0xf8, 0, 1),
   "old-cib.xml": `<cib admin_epoch="0" epoch="3" num_updates="9"><configuration><crm_config>
     <cluster_property_set id="o"><attributes>
       <nvpair id="o1" name="default_action_timeout" value="90s"/></attributes></cluster_property_set>

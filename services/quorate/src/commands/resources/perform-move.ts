@@ -41,7 +41,7 @@ import {
   promotionVeto,
   undoMoveIntent,
 } from "@quorate/operations";
-import { planTransition, explainWithHolds } from "@quorate/policy-engine";
+import { planTransition, explainWithHolds, unmovedText } from "@quorate/policy-engine";
 import { configuredId } from "@quorate/replica";
 import { dcWorkOf, factsOf, planIntents } from "../../targets/local-host.ts";
 import { checkTargets, warnOfUnfitTarget } from "../../targets/move-targets.ts";
@@ -427,14 +427,7 @@ function isOurs(constraint: XmlElement | null, { node, endMs }: MoveSpec): boole
  * the command that prints the full explanation.
  */
 function whyNot(cib: Cib, { cli, request }: Move): string {
-  const { resource, kind, node } = request;
-  const question = { resource, node: kind === "ban" ? null : node, trialsMax: 0 };
-  const explained = explainWithHolds(cib, cli.environment.wallMs(), question);
-  const [why = ""] = explained.ok ? explained.value.lines : [explained.error];
-  const [hold] = (explained.ok && explained.value.holds) || [];
-  if (hold !== undefined) return `${hold.summary}.\n${hold.remedy}`;
-  const more = `quorate why ${resource}${kind === "ban" ? "" : ` --node ${node}`}`;
-  return `${why}.\nFor details: ${more}`;
+  return unmovedText(cib, cli.environment.wallMs(), request);
 }
 
 function isHeld(cib: Cib, { cli, request: { resource } }: Move): boolean {
