@@ -1,4 +1,4 @@
-/** What a revert restores, and what its user should know beforehand. Pure. */
+/** Builds the document that a revert stores, and its warnings. Pure. */
 import {
   type Cib,
   type CibVersion,

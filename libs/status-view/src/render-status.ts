@@ -148,7 +148,7 @@ function warningLines(status: ClusterStatus): string[] {
 }
 
 export function warningTexts({ warnings, options, conditions }: ClusterStatus): string[] {
-  // The node list shows the other faults that `warnings` lacks
+  // The node list shows the lesser faults of the view, so they are not repeated here
   const others = conditions.filter((one) => {
     const { scope, legacy } = entryOf(one);
     const isListed = scope === "view" && one.severity !== "critical";

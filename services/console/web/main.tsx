@@ -10,7 +10,7 @@ import { replaceRoute, useRoute } from "./state/route.ts";
 
 type Login = { readonly session: SessionInfo } | { readonly notice: string | null };
 
-/** The link of `quorate console login` often opens in another tab than the one that asked for it. */
+/** A login link often opens in another tab than the one that asked for it. */
 const ASKED_PAGE = "asked-page";
 
 render(<App />, document.getElementById("app")!);

@@ -14,7 +14,7 @@ beforeAll(async () => void (cluster = await startSimulatedCluster()));
 afterAll(() => cluster.stop());
 beforeEach(() => cluster.load(DB));
 
-/** What a person means by each unit. */
+/** The intended length of each unit, in milliseconds. */
 const UNITS = {
   "": 1e3,
   ms: 1,

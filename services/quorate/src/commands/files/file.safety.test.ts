@@ -111,7 +111,7 @@ test("--stdin leaves a local edit alone, and a dry run says so", async () => {
   expect([(await pipe("next")).code, text()]).toEqual([1, EDITED]);
 });
 
-test("a file with `onlyWith` is written only once that file exists, also after a push", async () => {
+test("a file with `onlyWith` waits for that file, also after a push", async () => {
   const onlyWith = join(folder, "marker");
   writeFileSync(path, "stock");
   await share(FIRST, { onlyWith });
